@@ -2,38 +2,36 @@ package plugins
 
 import (
 	"os"
+	"slices"
 	"strings"
 )
 
-// passed are the variables of the host that a plugin gets: where programs,
-// temporary files and certificates are, and how to write for people. Nothing
-// else: a pipeline file's env() is the way to give a plugin a secret.
-var (
-	passed         = []string{"PATH", "HOME", "TMPDIR", "TZ", "LANG"}
-	passedPrefixes = []string{"LC_", "SSL_CERT_"}
-)
-
-// environment is what a plugin's process starts with.
-func environment() []string {
-	out := []string{}
-	for _, kv := range os.Environ() {
-		if name, _, ok := strings.Cut(kv, "="); ok && passes(name) {
-			out = append(out, kv)
-		}
-	}
-	return out
+// forAll are the host's variables that every plugin gets: where programs,
+// temporary files, certificates and proxies are, and how to write for people. A
+// name that ends in * is a prefix.
+var forAll = []string{
+	"PATH", "HOME", "TMPDIR", "TZ", "LANG", "LC_*", "SSL_CERT_*",
+	"HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY", "http_proxy", "https_proxy", "no_proxy",
 }
 
-func passes(name string) bool {
-	for _, p := range passed {
-		if name == p {
-			return true
-		}
-	}
-	for _, p := range passedPrefixes {
-		if strings.HasPrefix(name, p) {
-			return true
-		}
-	}
-	return false
+// forPlugin are the variables that every client of a service is expected to
+// read. They hold credentials, so only the plugin for that service gets them.
+var forPlugin = map[string][]string{
+	"postgres":     {"PG*"},
+	"kafka-source": {"AWS_*"},
+}
+
+// environment is what the process of the named plugin starts with.
+func environment(plugin string) []string {
+	return slices.DeleteFunc(os.Environ(), func(kv string) bool {
+		name, _, _ := strings.Cut(kv, "=")
+		return !passes(plugin, name)
+	})
+}
+
+func passes(plugin, name string) bool {
+	return slices.ContainsFunc(slices.Concat(forAll, forPlugin[plugin]), func(pattern string) bool {
+		prefix, open := strings.CutSuffix(pattern, "*")
+		return name == pattern || open && strings.HasPrefix(name, prefix)
+	})
 }

@@ -128,7 +128,7 @@ func (s *fakeSink) Describe() sdk.Description {
 func (s *fakeSink) Configure(set sdk.Settings) (sdk.Capabilities, sdk.Diagnostics) {
 	var diags sdk.Diagnostics
 	s.set, diags = parse(set)
-	return sdk.Capabilities{Durable: true, Shapes: []sdk.Shape{sdk.ShapeRaw}, Targets: environment()}, diags
+	return sdk.Capabilities{Durable: true, Shapes: []sdk.Shape{sdk.ShapeRaw}, Targets: environment(s.name)}, diags
 }
 
 func (s *fakeSink) Open(_ context.Context, ses sdk.Session) (sdk.Writer, error) {

@@ -89,7 +89,7 @@ func (p *Process) config(prog *program, opt Options) *goplugin.ClientConfig {
 		Plugins:         goplugin.PluginSet{wire.Service: dispense{}},
 		RunnerFunc: func(_ hclog.Logger, cmd *exec.Cmd, _ string) (runner.Runner, error) {
 			cmd.Path, cmd.Args, cmd.Err = prog.path, []string{p.file.Path}, nil
-			cmd.Env = append(environment(), cmd.Env...)
+			cmd.Env = append(environment(p.file.Name), cmd.Env...)
 			c := newChild(cmd)
 			p.child.Store(c)
 			return c, nil

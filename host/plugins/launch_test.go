@@ -60,7 +60,7 @@ func TestEnvironmentIsMinimal(t *testing.T) {
 		names = append(names, name)
 	}
 	for _, n := range names {
-		if !passes(n) && !strings.HasPrefix(n, "PLUGIN_") && n != "TWG_PLUGIN" {
+		if !passes("sink", n) && !strings.HasPrefix(n, "PLUGIN_") && n != "TWG_PLUGIN" {
 			t.Errorf("the plugin sees %s", n)
 		}
 	}

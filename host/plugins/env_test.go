@@ -1,0 +1,25 @@
+package plugins
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestCredentialsReachOnlyThePluginTheyAreFor(t *testing.T) {
+	all := strings.Fields("PGPASSWORD PGPASSFILE PGSERVICEFILE AWS_REGION AWS_SECRET_ACCESS_KEY NO_PROXY no_proxy HOMEWORK")
+	for _, name := range all {
+		t.Setenv(name, "x")
+	}
+	for plugin, want := range map[string]string{
+		"postgres":     "PGPASSWORD PGPASSFILE PGSERVICEFILE NO_PROXY no_proxy",
+		"kafka-source": "AWS_REGION AWS_SECRET_ACCESS_KEY NO_PROXY no_proxy",
+		"parquet":      "NO_PROXY no_proxy",
+	} {
+		env := environment(plugin)
+		got := slices.DeleteFunc(slices.Clone(all), func(name string) bool { return !slices.Contains(env, name+"=x") })
+		if strings.Join(got, " ") != want {
+			t.Errorf("%s gets %v, want %s", plugin, got, want)
+		}
+	}
+}
