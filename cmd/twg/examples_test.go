@@ -34,15 +34,23 @@ func TestExamples(t *testing.T) {
 			if code, _, _ := twg("fmt", "--check", file); code != exitOK {
 				t.Errorf("not in the standard layout; run make fmt")
 			}
-			if code, stdout, stderr := twg("--plugin-dir", plugins, "plan", file); code != exitOK || !strings.Contains(stdout, "Guarantee") {
-				t.Errorf("plan: exit code %d\n%s", code, stderr)
-			}
+			planFitsAScreen(t, plugins, file)
 		})
 	}
 	t.Run("pages", func(t *testing.T) { pageExamples(t, plugins) })
 	t.Run("quickstart runs", func(t *testing.T) { quickstart(t, plugins) })
 	t.Run("a secondary is rebuilt", func(t *testing.T) { rebuilt(t, plugins) })
 	t.Run("unreachable broker", func(t *testing.T) { unreachable(t, plugins) })
+}
+
+func planFitsAScreen(t *testing.T, plugins, file string) {
+	code, stdout, stderr := twg("--plugin-dir", plugins, "plan", file)
+	if code != exitOK || strings.Count(stdout, "\n") > 24*strings.Count(stdout, "\nWhen ") {
+		t.Errorf("plan: exit code %d, want 24 lines a pipeline at most\n%s%s", code, stdout, stderr)
+	}
+	if filepath.Base(file) == "raw-first.hcl" && !strings.Contains(stdout, "restart + 45s") {
+		t.Errorf("the plan does not name the wait for a dead member\n%s", stdout)
+	}
 }
 
 var hclBlock = regexp.MustCompile("(?s)```hcl\n(pipeline .*?)```")

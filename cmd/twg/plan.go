@@ -7,8 +7,9 @@ import (
 )
 
 type planCmd struct {
-	JSON bool   `help:"Print the plan as JSON."`
-	File string `arg:"" help:"Pipeline file; - reads standard input."`
+	Explain bool   `help:"Give the reasons, the rarer failures, the programs and worst-case memory."`
+	JSON    bool   `help:"Print the plan as JSON."`
+	File    string `arg:"" help:"Pipeline file; - reads standard input."`
 }
 
 func (c *planCmd) Run(ctx context.Context, a *app) error {
@@ -23,10 +24,13 @@ func (c *planCmd) Run(ctx context.Context, a *app) error {
 	if err != nil {
 		return err
 	}
-	if c.JSON {
+	switch {
+	case c.JSON:
 		return writeJSON(a, plan)
+	case c.Explain:
+		return plan.explain(a.stdout)
 	}
-	return plan.write(a.stdout)
+	return plan.writeScreen(a.stdout)
 }
 
 // plan is what a file guarantees, for people and programs.
@@ -58,6 +62,11 @@ type pipelinePlan struct {
 	Guarantee   []string      `json:"guarantee"`
 	Costs       []cost        `json:"costs"`
 	OptOuts     []string      `json:"opt_outs"`
+
+	// The rest is only in the forms for people.
+	outages []outage
+	notes   []string
+	rejoin  rejoin
 }
 
 type pluginPlan struct {
@@ -110,6 +119,7 @@ func makePipelinePlan(p *checkedPipeline) (pipelinePlan, error) {
 		Name: p.Name, Role: string(p.Role), Gate: p.gate().Name, Granularity: p.Granularity.String(),
 		OnGap: string(p.OnGap), OnDiverge: string(p.OnDivergence), MaxAckDelay: p.MaxAckDelay.String(),
 		Memory: planMemory(p), Guarantee: guarantee(p), Costs: costs(p), OptOuts: optOuts(p),
+		outages: outages(p), notes: outageNotes(p), rejoin: rejoinOf(p.source),
 	}
 	for topic, g := range p.Topics {
 		if out.Topics == nil {

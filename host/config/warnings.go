@@ -33,6 +33,6 @@ func CheckMemory(c *Config, usual int64, text func(int64) string) Diagnostics {
 		return nil
 	}
 	return Diagnostics{c.top.doc.warningAt(c.top.at("memory_limit"), "memory_limit below what is planned", fmt.Sprintf(
-		"Host and plugins take up to %s when their buffers are full, without extremes (twg plan says of what); with %s they are paused long before that. Raise memory_limit, or lower memory_budget, buffer or what the plugins hold.",
+		"Host and plugins take up to %s when their buffers are full, without extremes (twg plan --explain says of what); with %s they are paused long before that. Raise memory_limit, or lower memory_budget, buffer or what the plugins hold.",
 		text(usual), text(c.MemoryLimit)))}
 }

@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// write writes the plan for people.
-func (p plan) write(w io.Writer) error {
+// explain writes the long form of the plan.
+func (p plan) explain(w io.Writer) error {
 	var b strings.Builder
 	for i, x := range p.Pipelines {
 		if i > 0 {
@@ -42,6 +42,9 @@ func (p pipelinePlan) write(b *strings.Builder, file string) {
 	heading(b, "What it costs when")
 	for _, c := range p.Costs {
 		paragraph(b, "  ", c.When+": "+c.Cost)
+	}
+	if r := p.rejoin; r.why != "" {
+		paragraph(b, "  ", fmt.Sprintf("a member of the group is killed: %s The wait: %s.", r.why, strings.TrimSuffix(r.wait, " *")))
 	}
 	heading(b, "Given up on purpose")
 	if len(p.OptOuts) == 0 {
@@ -111,14 +114,16 @@ func times(n int) string {
 	return fmt.Sprintf("%d times", n)
 }
 
-// paragraph writes text in lines of at most 96 characters.
-func paragraph(b *strings.Builder, indent, text string) {
+func paragraph(b *strings.Builder, indent, text string) { wrap(b, 96, indent, text) }
+
+// wrap writes text in lines of at most width characters.
+func wrap(b *strings.Builder, width int, indent, text string) {
 	line := indent
 	for i, word := range strings.Fields(text) {
 		switch {
 		case i == 0:
 			line += word
-		case len(line)+1+len(word) > 96:
+		case len(line)+1+len(word) > width:
 			b.WriteString(line + "\n")
 			line = indent + "    " + word
 		default:
