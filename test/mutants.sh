@@ -42,7 +42,7 @@ noticed() { # flaw, what the tests then say, which tests
 }
 
 world() { # flaw, what the world then says
-  noticed "$1" "$2" ./host/pipeline -run 'World$' -steps 300000 -seed 1 -timeout 30m
+  noticed "$1" "$2" ./host/pipeline -run 'World$' -profile raw-first -steps 300000 -seed 1 -timeout 30m
 }
 
 run() {

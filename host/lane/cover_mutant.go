@@ -2,6 +2,6 @@
 
 package lane
 
-// coverAtSend: what was sent counts as held. The random schedules must find
+// coverAtSend: what was sent counts as held. The simulated world must find
 // that.
 const coverAtSend = true

@@ -2,7 +2,7 @@ package pipeline
 
 import (
 	"context"
-	"slices"
+	"maps"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -12,34 +12,66 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// grow adds records of the current leader.
-func (w *cutWorld) grow(n int) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.log = append(w.log, slices.Repeat([]int32{w.epoch}, n)...)
-}
-
-// cut removes records, and adds others of a new leader.
-func (w *cutWorld) cut(at int64, n int) {
-	w.mu.Lock()
-	w.log, w.epoch = w.log[:at], w.epoch+1
-	w.mu.Unlock()
-	w.grow(n)
-}
-
 func inc(incarnation string) sdk.Stream { return sdk.Stream{Topic: "t", Incarnation: incarnation} }
 
-// calm is a world without faults; its runs deliver what is there.
-func calmWorld(named bool) *cutWorld {
-	w := newCutWorld(0)
-	w.calm, w.named = true, named
-	return w
+// calmWorld has no faults, and one log of ten records.
+func calmWorld(t *testing.T, named bool) (*sim, *simLog) {
+	s := emptySim(t, simPlan{kind: cutLogs})
+	s.pr = simProfile{kind: cutLogs, orderly: true, forgets: true, batch: 3, frame: 500, slow: time.Millisecond, budget: 2000, buffer: 1, windowRows: 1}
+	s.calm, s.unnamed = true, !named
+	l := s.createLog(inc(map[bool]string{true: "i0"}[named]), 0)
+	l.end = 10
+	return s, l
 }
 
-func (w *cutWorld) runFor(t *testing.T, d time.Duration) {
-	stop := w.host(t)
-	time.Sleep(d)
-	stop()
+// minute runs a host for that long.
+func (s *sim) minute(changes ...func(*Config)) (*Pipeline, error) {
+	_, cfg := s.configure(RoleBoth)
+	cfg.MaxAckDelay, cfg.OnGap = time.Second, GapFail
+	for _, change := range changes {
+		change(&cfg)
+	}
+	ctx, cancel := context.WithTimeout(s.t.Context(), time.Minute)
+	defer cancel()
+	p := New(cfg)
+	return p, p.Run(ctx)
+}
+
+func (s *sim) goodMinute(changes ...func(*Config)) {
+	s.t.Helper()
+	if _, err := s.minute(changes...); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+// later changes the world while a host runs.
+func (s *sim) later(d time.Duration, change func()) {
+	time.AfterFunc(d, func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		change()
+	})
+}
+
+// wantRows compares how many rows raw has under each incarnation.
+func (s *sim) wantRows(want map[string]int) {
+	s.t.Helper()
+	got := map[string]int{}
+	for _, p := range s.streams {
+		for _, n := range p.rows {
+			got[p.key.Incarnation] += int(n)
+		}
+	}
+	if !maps.Equal(got, want) || len(s.broken) > 0 {
+		s.t.Errorf("rows %v, want %v; broken rules: %q", got, want, s.broken)
+	}
+}
+
+func (l *simLog) wantCommitted(at int64, name string) {
+	l.s.t.Helper()
+	if l.committed != at || l.mark.name != name {
+		l.s.t.Errorf("committed %d of %q, want %d of %q", l.committed, l.mark.name, at, name)
+	}
 }
 
 // A stream that was read without an incarnation keeps its place when its server
@@ -47,30 +79,24 @@ func (w *cutWorld) runFor(t *testing.T, d time.Duration) {
 // nobody remembers what was committed.
 func TestALateNameIsAnAlias(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := calmWorld(false)
-		w.grow(10)
-		w.runFor(t, time.Minute)
-		w.named = true
-		w.grow(10)
-		w.runFor(t, time.Minute)
-		if len(w.rows[inc("")]) != 20 || len(w.rows[inc("i0")]) != 0 {
-			t.Errorf("%d rows without a name and %d with one, want 20 and 0", len(w.rows[inc("")]), len(w.rows[inc("i0")]))
-		}
+		s, l := calmWorld(t, false)
+		s.goodMinute()
+		s.nameTopics()
+		l.end += 10
+		s.goodMinute()
+		s.wantRows(map[string]int{"": 20})
 		for _, k := range []sdk.Stream{inc(""), inc("i0")} {
-			if !w.set(k).Covers(offsetstore.AliasVoid().Interval) {
+			if !s.stream(k).cov.Covers(offsetstore.AliasVoid().Interval) {
 				t.Errorf("the alias is not recorded of %s", k)
 			}
 		}
-		w.topic, w.log, w.offset = 1, nil, cutOffset{at: sdk.NoPosition}
-		w.grow(5)
-		w.runFor(t, time.Minute)
-		if n := len(w.rows[inc("i1")]); n != 5 {
-			t.Errorf("%d rows of the topic that was created again, want 5", n)
-		}
-		w.judge()
-		if err := w.broke(); err != nil {
-			t.Error(err)
-		}
+		l.deleted = true
+		l = s.createLog(inc("i1"), 0)
+		l.end = 5
+		s.goodMinute()
+		s.judge()
+		s.wantRows(map[string]int{"": 20, "i1": 5})
+		l.wantCommitted(5, "i1")
 	})
 }
 
@@ -93,35 +119,24 @@ func TestDivergencePolicy(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				w := calmWorld(true)
-				w.grow(10)
-				w.runFor(t, time.Minute)
-				w.cut(6, c.refill)
-				cfg := w.config()
-				cfg.OnDivergence, cfg.SourceCaps.Renames = c.policy, c.renames
-				p := New(cfg)
-				ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-				defer cancel()
-				err := p.Run(ctx)
+				s, l := calmWorld(t, true)
+				s.goodMinute()
+				l.cut(6)
+				l.end += int64(c.refill)
+				p, err := s.minute(func(cfg *Config) { cfg.OnDivergence, cfg.SourceCaps.Renames = c.policy, c.renames })
 				if c.halts != "" {
-					if err == nil || !strings.Contains(err.Error(), c.halts) || !strings.Contains(err.Error(), `on_divergence = "new_incarnation"`) || len(w.rows[inc("i0")]) != 10 {
-						t.Errorf("%v, %d rows", err, len(w.rows[inc("i0")]))
+					if err == nil || !strings.Contains(err.Error(), c.halts) || !strings.Contains(err.Error(), `on_divergence = "new_incarnation"`) {
+						t.Errorf("it ended with %v", err)
 					}
+					s.wantRows(map[string]int{"i0": 10})
 					return
 				}
 				if err != nil || p.Status().Alarms != 1 {
 					t.Errorf("%v, %d alarms", err, p.Status().Alarms)
 				}
-				if old, anew := len(w.rows[inc("i0")]), len(w.rows[inc("i0~1")]); old != 10 || anew != c.refill {
-					t.Errorf("%d rows of the old log and %d of the new, want 10 and %d", old, anew, c.refill)
-				}
-				if want := (cutOffset{at: int64(6 + c.refill), inc: "i0~1", marked: true}); w.offset != want {
-					t.Errorf("committed %+v, want %+v", w.offset, want)
-				}
-				w.judge()
-				if err := w.broke(); err != nil {
-					t.Error(err)
-				}
+				s.judge()
+				s.wantRows(map[string]int{"i0": 10, "i0~1": c.refill})
+				l.wantCommitted(l.end, "i0~1")
 			})
 		})
 	}
@@ -130,33 +145,15 @@ func TestDivergencePolicy(t *testing.T) {
 // A sink that keeps no coverage: the name goes on with what is committed.
 func TestCutWithoutAStore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := calmWorld(true)
-		w.grow(10)
-		run := func(f func()) {
-			cfg := w.config()
-			cfg.SinkCaps, cfg.OnGap = sdk.Capabilities{Durable: true}, GapContinue
-			p := New(cfg)
-			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-			defer cancel()
-			time.AfterFunc(20*time.Second, f)
-			if err := p.Run(ctx); err != nil {
-				t.Error(err)
-			}
-		}
-		run(func() { // seen while it is read
-			w.cut(6, 3)
-			time.Sleep(10 * time.Second)
-			w.mu.Lock() // more than can be read in time
-			w.first = 30
-			w.log = append(w.log, slices.Repeat([]int32{w.epoch}, 41)...)
-			w.mu.Unlock()
-		})
-		run(func() { w.grow(3) })
-		if old, anew := len(w.rows[inc("i0")]), len(w.rows[inc("i0~1")]); old != 10 || anew != 3+20+3 {
-			t.Errorf("%d rows of the old log and %d of the new, want 10 and 26", old, anew)
-		}
-		if want := (cutOffset{at: 53, inc: "i0~1", marked: true}); w.offset != want {
-			t.Errorf("committed %+v, want %+v", w.offset, want)
-		}
+		s, l := calmWorld(t, true)
+		s.pr.storeless = true
+		pastGaps := func(cfg *Config) { cfg.OnGap = GapContinue }
+		s.later(20*time.Second, func() { l.cut(6); l.forced, l.end = 6, 9 }) // seen while it is read
+		s.later(40*time.Second, func() { l.start, l.forced, l.end = 30, 30, 50 })
+		s.goodMinute(pastGaps)
+		s.later(20*time.Second, func() { l.end += 3 })
+		s.goodMinute(pastGaps)
+		s.wantRows(map[string]int{"i0": 10, "i0~1": 3 + 20 + 3})
+		l.wantCommitted(53, "i0~1")
 	})
 }

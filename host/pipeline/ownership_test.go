@@ -3,6 +3,7 @@ package pipeline
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -42,7 +43,7 @@ func (r ownedReader) Commit(ctx context.Context, ms []sdk.Mark) []error {
 			break
 		}
 		if err := r.s.refuseCommit(m); err != nil {
-			return allMarks(ms, err)
+			return slices.Repeat([]error{err}, len(ms))
 		}
 	}
 	return r.Reader.Commit(ctx, ms)

@@ -43,6 +43,7 @@ type sim struct {
 	begun   int
 	topics  int
 	mem     *disk.Mem  // where the store is the real one; nil: the world's own
+	lake    *simLake   // where the sink is the real one
 	procs   []*simHost // those that have it open
 	lanes   []*simLane // all that ever were
 	wanted  []*simLane // in the configuration now
@@ -85,14 +86,21 @@ type simPlan struct {
 	most int    // steps of the storm; 0: as many as the seed says
 }
 
+func emptySim(t *testing.T, x simPlan) *sim {
+	return &sim{t: t, simPlan: x, dice: map[string]*rand.Rand{}, did: map[string]int{}, began: time.Now(), byKey: map[sdk.Stream]*simStream{}}
+}
+
 func newSim(t *testing.T, x simPlan) *sim {
-	s := &sim{t: t, simPlan: x, dice: map[string]*rand.Rand{}, did: map[string]int{}, began: time.Now(), byKey: map[sdk.Stream]*simStream{}}
+	s := emptySim(t, x)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.pr = s.profile()
 	s.noClock = s.roll("world", 2) == 0
 	if s.pr.files && s.bug == "" {
 		s.mem, s.noClock = disk.NewMem(), true
+	}
+	if s.kind == onParquet {
+		s.lake = newLake(s.seed)
 	}
 	for range s.pr.topics {
 		s.createTopic(fmt.Sprint("t", s.topics), "i0")

@@ -77,6 +77,7 @@ func (s *sim) commit(r *simReader, m sdk.Mark) error {
 	case s.fault(who, 20, "commit refused"):
 		return sdk.Errorf(sdk.KindRetryable, "commit", "the coordinator is loading")
 	}
+	s.readLake()
 	s.step("commit", who, p, m.Next, p.committed)
 	if hole := p.hole(); m.Next > hole {
 		s.wrong("INV1: %s committed %d of %s, raw has all below %d", r.h.name, m.Next, p.name, hole)
@@ -171,6 +172,7 @@ func (p *simLog) assignment() sdk.Assignment {
 // behind counts the positions that raw lacks or that are not committed. The lock
 // is held.
 func (s *sim) behind() (n int64) {
+	s.readLake()
 	for _, p := range s.alive() {
 		if s.pr.kind == cutLogs {
 			n += p.nowhere()

@@ -36,6 +36,8 @@ type simHost struct {
 	deaf           bool          // its group has put it out, and it does not know
 	deaths         []func()      // what dies with it
 	proc           *simProcess   // that has the directory open, if it is one
+	parquet        *simParquet   // its sink, if that is the real one
+	rivalled       bool          // another such sink has acquired since it began
 	largest        int64         // frame that it was given
 }
 
@@ -49,6 +51,21 @@ func (s *sim) newHost(role Role) *simHost {
 
 // begin starts a host.
 func (s *sim) begin(role Role) {
+	h, cfg := s.configure(role)
+	if s.kind == overWire {
+		cfg.Source, cfg.Sink = wired(s.t, cfg.Source).Source(), wired(s.t, cfg.Sink).Sink(cfg.SinkCaps)
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.hosts = append(s.hosts, h)
+	s.step("host begins", h.name, nil, int64(role), int64(len(h.lanes)))
+	ctx, cancel := context.WithCancel(context.Background())
+	h.p, h.cancel = New(cfg), cancel
+	go func() { h.done <- h.p.Run(ctx) }()
+}
+
+// configure draws a new host's settings.
+func (s *sim) configure(role Role) (*simHost, Config) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	h := s.newHost(role)
@@ -76,13 +93,16 @@ func (s *sim) begin(role Role) {
 	}
 	for _, l := range h.lanes {
 		cfg.Secondaries = append(cfg.Secondaries, Secondary{Name: l.name, Sink: simSecondary{h, l, "live"}, Recovery: simSecondary{h, l, "recovery"},
-			Caps: sdk.Capabilities{Durable: true, OwnCoverage: s.bug != "unchecked"}, Buffer: h.buffer, Attempts: 1 + s.roll(who, 4)})
+			Caps: s.laneCaps(), Buffer: h.buffer, Attempts: 1 + s.roll(who, 4)})
 	}
-	s.hosts = append(s.hosts, h)
-	s.step("host begins", h.name, nil, int64(role), int64(len(h.lanes)))
-	ctx, cancel := context.WithCancel(context.Background())
-	h.p, h.cancel = New(cfg), cancel
-	go func() { h.done <- h.p.Run(ctx) }()
+	if s.lake != nil {
+		cfg.Sink, cfg.SinkCaps.HoldsUntilClose = h.newParquet(who), true
+	}
+	return h, cfg
+}
+
+func (s *sim) laneCaps() sdk.Capabilities {
+	return sdk.Capabilities{Durable: s.kind != flushing, DurableFlush: s.kind == flushing, OwnCoverage: s.bug != "unchecked"}
 }
 
 func (s *sim) recovery(who string) Recovery {
@@ -168,7 +188,7 @@ func (h *simHost) stop() error {
 			return nil
 		}
 		return err
-	case <-time.After(3 * DefaultShutdownTimeout):
+	case <-time.After(DefaultShutdownTimeout + time.Second):
 		return errors.New("it does not stop")
 	}
 }
@@ -243,7 +263,7 @@ func (h *simHost) arrive(d *rand.Rand, who, op string, f func() error) error {
 // The lock is held.
 func (h *simHost) takenOver(err error) bool {
 	return err != nil && h.s.pr.named && strings.Contains(err.Error(), "was taken over") &&
-		slices.ContainsFunc(h.s.streams, func(p *simStream) bool { return p.epoch.Number > 0 && p.holder != h.name })
+		(h.rivalled || slices.ContainsFunc(h.s.streams, func(p *simStream) bool { return p.epoch.Number > 0 && p.holder != h.name }))
 }
 
 func (h *simHost) wasTakenOver(err error) bool {

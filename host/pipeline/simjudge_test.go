@@ -2,6 +2,7 @@ package pipeline
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/twg-io/twg/host/recovery"
@@ -13,6 +14,10 @@ import (
 // up without help (INV4), raw first, whatever the secondaries do (INV9).
 func (s *sim) settle() {
 	if s.isBroken() {
+		return
+	}
+	if s.n("survivors", 2) == 0 && !s.await(s.behindSurvivors) {
+		s.hopeless("INV4: raw does not catch up without a restart", s.standing)
 		return
 	}
 	s.renewHosts()
@@ -52,6 +57,14 @@ func (s *sim) settle() {
 			s.hopeless("the last stop failed: "+err.Error(), nil)
 		}
 	}
+}
+
+// behindSurvivors is behind, as long as a host of the storm reads. The lock is held.
+func (s *sim) behindSurvivors() int64 {
+	if !slices.ContainsFunc(s.hosts, func(h *simHost) bool { return h.role != RoleRecovery }) {
+		return 0
+	}
+	return s.behind()
 }
 
 func (s *sim) living() []*simHost {
@@ -230,7 +243,7 @@ func (s *sim) command(l *simLane, retry bool) {
 		s.adopt(ctx, store, l, p)
 	}
 	w := recovery.New(recovery.Config{Lane: l.name, Pipeline: "p", Owner: h.name, Raw: store, Store: store, Sink: simSecondary{h, l, "command"}, Limits: sdk.DefaultLimits,
-		WindowRows: c.WindowRows, WindowDuration: c.WindowDuration, LeaseTTL: c.LeaseTTL, Budget: c.Budget, Interval: c.Interval, Attempts: 3, OwnCoverage: s.bug != "unchecked",
+		WindowRows: c.WindowRows, WindowDuration: c.WindowDuration, LeaseTTL: c.LeaseTTL, Budget: c.Budget, Interval: c.Interval, Attempts: 3, DurableFlush: s.kind == flushing, OwnCoverage: s.bug != "unchecked",
 		Stop: make(chan struct{}), Alarm: func(string) {}, Logger: quiet()})
 	defer func() {
 		w.Close(ctx)
@@ -274,6 +287,7 @@ func (s *sim) judge() {
 	if len(s.broken) > 0 {
 		return
 	}
+	s.readLake()
 	if s.mem != nil {
 		s.lookAtStore()
 	}

@@ -132,8 +132,13 @@ func (x simSecondary) Open(ctx context.Context, ses sdk.Session) (sdk.Writer, er
 	}
 	life, stop := context.WithCancel(context.Background())
 	w.stop = stop
-	w.wg.Go(func() { w.run(life) })
 	x.h.onDeath(func() { time.AfterFunc(s.withinLocked(x.who(), time.Second), stop) })
+	if s.kind == flushing {
+		f := &simFlusher{simLaneWriter: w, asks: make(chan uint64, 1)}
+		w.wg.Go(func() { f.run(life) })
+		return f, nil
+	}
+	w.wg.Go(func() { w.run(life) })
 	return w, nil
 }
 
@@ -167,9 +172,7 @@ func (w *simLaneWriter) Write(ctx context.Context, b *sdk.Batch) error {
 
 func (w *simLaneWriter) Close(ctx context.Context) error {
 	close(w.closing)
-	if ctx.Err() != nil {
-		w.stop()
-	}
+	defer context.AfterFunc(ctx, w.stop)()
 	w.wg.Wait()
 	w.stop()
 	return nil
@@ -203,13 +206,17 @@ func (w *simLaneWriter) run(life context.Context) {
 		}
 		rs, ok := w.write(bs)
 		if !ok || !pause(life, s.within(w.x.who(), s.pr.lazy)) || !w.sync() {
-			w.ses.Fail(&sdk.Error{Kind: sdk.KindRetryable, Scope: sdk.ScopePlugin, Err: errors.New("killed")})
+			w.die()
 			return
 		}
 		for _, r := range rs {
 			w.ses.Report(r)
 		}
 	}
+}
+
+func (w *simLaneWriter) die() {
+	w.ses.Fail(&sdk.Error{Kind: sdk.KindRetryable, Scope: sdk.ScopePlugin, Err: errors.New("killed")})
 }
 
 // write puts rows where a loss of power still takes them. false: the session is

@@ -79,18 +79,23 @@ func (s *sim) profile() simProfile {
 
 // What a world is about: see docs/world.md.
 const (
-	rawFirst = "raw-first"
-	single   = "single"
-	cutLogs  = "cut"
+	rawFirst  = "raw-first"
+	single    = "single"
+	cutLogs   = "cut"
+	flushing  = "flush"
+	overWire  = "wire"
+	onParquet = "parquet"
 )
 
 // kinds take turns, one a seed.
-var kinds = []string{rawFirst, single, cutLogs}
+var kinds = []string{rawFirst, single, cutLogs, overWire, rawFirst, flushing, onParquet}
 
 // shape makes a world one of its kind. The lock is held.
 func (s *sim) shape(pr *simProfile) {
 	switch pr.kind {
-	case single:
+	case onParquet:
+		pr.lanes, pr.files, pr.limit = 0, false, 500 // a file is dear
+	case single, overWire:
 		pr.lanes = 0
 		if pr.storeless = !pr.named && s.roll("kind", 3) == 0; pr.storeless {
 			pr.files = false
@@ -240,10 +245,15 @@ func (s *sim) createTopic(name, inc string) {
 	}
 	for i := range n {
 		k := sdk.Stream{Topic: name, Incarnation: inc, Partition: int32(i)}
-		base := []int64{0, 0, 1000, 1 << 40}[s.roll("profile", 4)]
-		l := &simLog{s: s, at: k, salt: s.die("profile").Uint64(), base: base, start: base, end: base, forced: base,
-			committed: sdk.NoPosition, stale: sdk.NoPosition, leads: []simLead{{0, base}}}
-		s.logs = append(s.logs, l)
-		l.now = s.called(k, l)
+		s.createLog(k, pick[int64](s, 0, 0, 1000, 1<<40))
 	}
+}
+
+// createLog makes an empty log that begins at base. The lock is held.
+func (s *sim) createLog(k sdk.Stream, base int64) *simLog {
+	l := &simLog{s: s, at: k, salt: s.die("profile").Uint64(), base: base, start: base, end: base, forced: base,
+		committed: sdk.NoPosition, stale: sdk.NoPosition, leads: []simLead{{0, base}}}
+	s.logs = append(s.logs, l)
+	l.now = s.called(k, l)
+	return l
 }

@@ -361,6 +361,9 @@ func (s *sim) cutRaw() {
 	if s.mem != nil {
 		s.powerCut()
 	}
+	if s.lake != nil {
+		s.cutLake()
+	}
 	for _, f := range slices.Backward(s.undo) {
 		f()
 	}

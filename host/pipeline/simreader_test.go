@@ -240,6 +240,7 @@ func (r *simReader) Start(ctx context.Context, sts []sdk.Start) error {
 // begin starts a run: never above raw's first hole, and never below what was
 // held when this host acquired the stream. The lock is held.
 func (r *simReader) begin(st sdk.Start) {
+	r.s.readLake()
 	p := r.s.stream(st.Name())
 	p.now = p
 	if !r.s.pr.named {
@@ -274,7 +275,7 @@ func (r *simReader) Commit(ctx context.Context, ms []sdk.Mark) []error {
 		}
 		return nil
 	}); err != nil {
-		return allMarks(ms, err)
+		return slices.Repeat([]error{err}, len(ms))
 	}
 	return errs
 }

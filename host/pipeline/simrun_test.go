@@ -125,8 +125,21 @@ func (s *sim) happen() {
 		s.retain()
 	case (k == 33 || k == 34) && h != nil:
 		s.putOut(h)
+	case k == 35 && s.mem == nil && s.lake == nil && !s.pr.storeless:
+		s.intrude()
+	case k >= 35 && h != nil && h.parquet != nil:
+		s.step("sink killed", h.name, nil, 0, 0)
+		h.parquet.kill()
 	case l != nil:
 		s.toLane(l, k)
+	}
+}
+
+// intrude acquires a stream as a host outside of the group would. The lock is held.
+func (s *sim) intrude() {
+	if p := pick2(s, s.streams...); p.epoch.Number > 0 {
+		s.did["a stranger acquired"]++
+		s.acquire(p, "stranger", sdk.Epoch{Number: p.epoch.Number + 1})
 	}
 }
 
@@ -231,6 +244,9 @@ func (s *sim) setCalm() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.calm, s.rawDown = true, time.Time{}
+	if s.lake != nil {
+		s.lake.sound.Store(true)
+	}
 	s.step("calm", "world", nil, 0, 0)
 	for _, h := range s.hosts {
 		h.wake()

@@ -13,6 +13,7 @@ import (
 
 var (
 	steps = flag.Int("steps", 10_000, "steps of the simulated world, at least")
+	seed  = flag.Uint64("seed", 0, "the first schedule's seed; 0: a new one")
 	story = flag.String("story", "", "a file for all that happened in the last schedule")
 	kind  = flag.String("profile", "", "a kind of world (see kinds); empty: each in its turn")
 	bug   = flag.String("bug", "", "a flaw that the simulated world is to have; it must then fail")
@@ -50,7 +51,17 @@ func TestWorld(t *testing.T) {
 	for _, what := range slices.Sorted(maps.Keys(did)) {
 		t.Logf("%9d %s", did[what], what)
 	}
+	for _, what := range essentials {
+		if did[what] == 0 && *steps >= 1_000_000 && *kind == "" {
+			t.Errorf("no schedule had: %s", what)
+		}
+	}
 }
+
+// essentials happen in every long run; a world that has lost one shows less than it claims.
+var essentials = []string{"revoked", "lost", "gap", "source failed", "fenced", "a stranger acquired", "put out of its group", "stopped", "kill -9",
+	"sink died before the write", "sink died before its receipt", "transaction rolled back", "part of a span", "raw's power cut", "sink killed",
+	"cut noticed", "set aside", "pruned", "secondary down", "secondary refused for now", "secondary died before the flush"}
 
 // The world notices a flaw, soon. Its own flaws are here; test/mutants.sh builds
 // the product with others.

@@ -4,5 +4,5 @@ package recovery
 
 import "github.com/twg-io/twg/sdk"
 
-// planBelow plans what is in flight too. The random schedules must find that.
+// planBelow plans what is in flight too. The simulated world must find that.
 func planBelow(sdk.Floors) int64 { return sdk.MaxPosition }
