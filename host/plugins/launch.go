@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os/exec"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -66,8 +67,12 @@ func launchOnce(ctx context.Context, f File, opt Options) (*Process, error) {
 		return nil, err
 	}
 	defer program.close()
+	sockets, err := socketDir(socketPlaces())
+	if err != nil {
+		return nil, &sdk.Error{Op: "launch plugin " + f.Path, Kind: sdk.KindRetryable, Scope: sdk.ScopePlugin, Err: err}
+	}
 	p := &Process{file: f, tail: &tail{}}
-	p.client = goplugin.NewClient(p.config(program, opt))
+	p.client = goplugin.NewClient(p.config(program, sockets, opt))
 	ctx, cancel := context.WithTimeoutCause(ctx, opt.startTimeout(), fmt.Errorf("it did not answer within %v", opt.startTimeout()))
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { p.kill() })()
@@ -83,7 +88,7 @@ func launchOnce(ctx context.Context, f File, opt Options) (*Process, error) {
 	return nil, p.refused(ctx, err, killed)
 }
 
-func (p *Process) config(prog *program, opt Options) *goplugin.ClientConfig {
+func (p *Process) config(prog *program, sockets string, opt Options) *goplugin.ClientConfig {
 	cfg := &goplugin.ClientConfig{
 		HandshakeConfig: goplugin.HandshakeConfig{ProtocolVersion: wire.ProtocolVersion, MagicCookieKey: wire.CookieKey, MagicCookieValue: wire.CookieValue},
 		Plugins:         goplugin.PluginSet{wire.Service: dispense{}},
@@ -95,6 +100,7 @@ func (p *Process) config(prog *program, opt Options) *goplugin.ClientConfig {
 			return c, nil
 		},
 		AllowedProtocols: []goplugin.Protocol{goplugin.ProtocolGRPC},
+		UnixSocketConfig: &goplugin.UnixSocketConfig{TempDir: sockets},
 		AutoMTLS:         true,
 		SkipHostEnv:      true,
 		StartTimeout:     opt.startTimeout(),
@@ -133,8 +139,8 @@ func (dispense) GRPCClient(_ context.Context, _ *goplugin.GRPCBroker, conn *grpc
 }
 
 // refused explains why a file does not work as a plugin. That another attempt
-// helps is possible only if a process came up and then failed; it is likely if
-// the process was killed.
+// helps is possible if a process came up and then failed; it is likely if the
+// process was killed, or the machine was short of something.
 func (p *Process) refused(ctx context.Context, err error, killed bool) error {
 	kind, cause := sdk.KindFatal, err
 	said, child := "", p.child.Load()
@@ -144,6 +150,8 @@ func (p *Process) refused(ctx context.Context, err error, killed bool) error {
 	switch version, ok := handshake(said); {
 	case errors.Is(err, syscall.ENOEXEC):
 		cause = fmt.Errorf("it is no program for this machine: %w", err)
+	case passing(err):
+		kind = sdk.KindRetryable
 	case child == nil || child.pid == 0:
 	case ok && version != fmt.Sprint(wire.ProtocolVersion):
 		cause = fmt.Errorf("it speaks version %s of the plugin protocol, this twg speaks version %d; use a plugin that was built for this twg", version, wire.ProtocolVersion)
@@ -159,6 +167,12 @@ func (p *Process) refused(ctx context.Context, err error, killed bool) error {
 		kind = sdk.KindOf(err)
 	}
 	return &sdk.Error{Op: "launch plugin " + p.file.Path, Kind: kind, Scope: sdk.ScopePlugin, Err: fmt.Errorf("%w%s", cause, p.tail)}
+}
+
+// passing reports that the machine cannot start a process just now.
+func passing(err error) bool {
+	errno, _ := errors.AsType[syscall.Errno](err)
+	return slices.Contains([]syscall.Errno{syscall.EAGAIN, syscall.ENOMEM, syscall.EMFILE, syscall.ENFILE, syscall.ENOSPC, syscall.ETXTBSY}, errno)
 }
 
 // handshake takes the protocol's version out of a plugin's first line.

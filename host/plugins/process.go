@@ -90,10 +90,13 @@ func (p *Process) Kill() {
 	p.client.Kill()
 }
 
-// Stop asks the process to end and kills it when ctx ends, or after two
-// seconds. Its session must have been closed.
+// StopTimeout is how long a process has to end once it is asked to.
+const StopTimeout = 2 * time.Second
+
+// Stop asks the process to end and kills it when ctx ends, or after
+// StopTimeout. Its session must have been closed.
 func (p *Process) Stop(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, StopTimeout)
 	defer cancel()
 	defer context.AfterFunc(ctx, p.kill)()
 	p.client.Kill()
