@@ -60,6 +60,8 @@ func Main(args []string, stdin io.Reader, stdout, stderr io.Writer, plugins laun
 	}
 	ctx, sig := watchSignals(context.Background())
 	defer sig.stop()
+	stdout = guardOutput(output{w: stdout, stop: sig.cancel})
+	stderr = guardOutput(output{w: stderr, stop: sig.cancel, lossy: true})
 	cmd.BindTo(ctx, (*context.Context)(nil))
 	return exitCode(cmd.Run(&app{&c, stdin, stdout, stderr, plugins, recovery}), stderr)
 }

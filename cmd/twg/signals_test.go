@@ -6,12 +6,17 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/twg-io/twg/host/config"
+	"github.com/twg-io/twg/host/plugins"
 )
 
 // running is a "twg run" in a process of its own that has written a record.
@@ -19,6 +24,7 @@ type running struct {
 	cmd    *exec.Cmd
 	stdout bytes.Buffer
 	stderr lines
+	seen   string // the file that the sink writes
 }
 
 // lines is what a process has written so far.
@@ -55,6 +61,11 @@ func eventually(t *testing.T, what string, ok func() bool) {
 // startRun runs numbers into memory, with more settings for both.
 func startRun(t *testing.T, seen, source, sink string, flags ...string) *running {
 	t.Helper()
+	return newRun(t, seen, source, sink, flags...).start(t)
+}
+
+func newRun(t *testing.T, seen, source, sink string, flags ...string) *running {
+	t.Helper()
 	file := filepath.Join(t.TempDir(), "p.hcl")
 	text := fmt.Sprintf("pipeline \"p\" {\n shutdown_timeout = \"1h\"\n source \"numbers\" {\n config {\n count = 25\n %s\n }\n }\n sink \"memory\" \"m\" {\n config {\n file = %q\n %s\n }\n }\n}", source, seen, sink)
 	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
@@ -66,9 +77,17 @@ func startRun(t *testing.T, seen, source, sink string, flags ...string) *running
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	t.Cleanup(cancel)
-	r := &running{cmd: exec.CommandContext(ctx, "twg-real", append(append([]string{"run"}, flags...), file)...)}
+	r := &running{seen: seen, cmd: exec.CommandContext(ctx, "twg-real", append(append([]string{"run"}, flags...), file)...)}
 	r.cmd.Env = append(os.Environ(), "TWG_PLUGIN_DIR="+filepath.Dir(plugin))
 	r.cmd.Stdout, r.cmd.Stderr = &r.stdout, &r.stderr
+	return r
+}
+
+func (r *running) start(t *testing.T) *running {
+	t.Helper()
+	if signal.Ignored(syscall.SIGHUP) { // tests under nohup must not hand that down
+		signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP)
+	}
 	if err := r.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -78,10 +97,13 @@ func startRun(t *testing.T, seen, source, sink string, flags ...string) *running
 // startWriting is startRun until the first record has reached the sink.
 func startWriting(t *testing.T, sink string) *running {
 	t.Helper()
-	seen := filepath.Join(t.TempDir(), "seen")
-	r := startRun(t, seen, "", sink)
+	return startRun(t, filepath.Join(t.TempDir(), "seen"), "", sink).awaitRecord(t)
+}
+
+func (r *running) awaitRecord(t *testing.T) *running {
+	t.Helper()
 	eventually(t, "the first record", func() bool {
-		_, err := os.Stat(seen)
+		_, err := os.Stat(r.seen)
 		return err == nil
 	})
 	return r
@@ -104,7 +126,7 @@ func (r *running) end(t *testing.T) int {
 }
 
 func TestFirstSignalStopsGracefully(t *testing.T) {
-	for _, sig := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM} {
+	for _, sig := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP} {
 		r := startWriting(t, "")
 		r.signal(t, sig)
 		if code := r.end(t); code != exitOK {
@@ -155,5 +177,57 @@ func TestSignalBeforeCaughtUp(t *testing.T) {
 	r.signal(t, syscall.SIGTERM)
 	if code := r.end(t); code != exitRuntime || !strings.Contains(r.stderr.String(), "before everything was caught up") {
 		t.Errorf("exit code %d\n%s", code, r.stderr.String())
+	}
+}
+
+// A login session that ends sends SIGTERM, and SIGHUP right after it.
+func TestHangupsDoNotCutAStopShort(t *testing.T) {
+	r := startWriting(t, "hang = true")
+	r.signal(t, syscall.SIGTERM)
+	eventually(t, "the graceful stop", func() bool { return strings.Contains(r.stderr.String(), "stopping gracefully") })
+	r.signal(t, syscall.SIGHUP)
+	r.signal(t, syscall.SIGTERM)
+	if r.end(t) != 143 {
+		t.Errorf("%v, want the second SIGTERM to end it", r.cmd.ProcessState)
+	}
+}
+
+// Under nohup the host ignores SIGHUP; plugins always leave it to the host.
+func TestWhoIgnoresHangups(t *testing.T) {
+	for _, nohup := range []bool{false, true} {
+		r := newRun(t, filepath.Join(t.TempDir(), "seen"), "", "")
+		if nohup {
+			under := exec.Command("nohup", r.cmd.Args...)
+			r.cmd.Path, r.cmd.Args = under.Path, under.Args
+		}
+		r.start(t).awaitRecord(t)
+		host := r.cmd.Process.Pid
+		for _, pid := range append(childrenOf(t, host), host) {
+			if got := ignoresHangups(t, pid); got != (nohup || pid != host) {
+				t.Errorf("nohup %t, host %t: ignores SIGHUP: %t", nohup, pid == host, got)
+			}
+		}
+		r.signal(t, syscall.SIGTERM)
+		r.end(t)
+	}
+}
+
+func ignoresHangups(t *testing.T, pid int) bool {
+	t.Helper()
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return regexp.MustCompile(`SigIgn:\s+\w*[13579bdf]\n`).Match(status)
+}
+
+// Kubernetes and ECS kill 30 s after SIGTERM.
+func TestTheLongestDefaultStopFitsAContainer(t *testing.T) {
+	c, diags := config.Load("p.hcl", []byte("pipeline \"p\" {\n source \"a\" {}\n sink \"b\" \"c\" {}\n}"), config.Env{})
+	if diags.HasErrors() {
+		t.Fatal(diags)
+	}
+	if longest := c.Pipelines[0].ShutdownTimeout + lookoutEvery + plugins.StopTimeout; longest > 28*time.Second {
+		t.Errorf("pipeline, health server and plugins may take %v together", longest)
 	}
 }

@@ -23,7 +23,7 @@ pipeline "orders" {
   memory_budget    = "128MiB"
   max_record_bytes = "64MiB"
   max_ack_delay    = "10s"
-  shutdown_timeout = "30s"
+  shutdown_timeout = "25s"
   on_gap           = "fail"
   on_divergence    = "fail"
   accept_loss      = []

@@ -36,7 +36,7 @@ const parts = `
 func TestDefaults(t *testing.T) {
 	p := mustLoad(t, `pipeline "orders" {`+parts).Pipelines[0]
 	got := []any{p.Name, p.Role, p.Granularity, p.MemoryBudget, p.MaxRecordBytes, p.MaxAckDelay, p.ShutdownTimeout, p.OnGap, p.OnDivergence, len(p.AcceptLoss), p.Source.Plugin, p.Sinks[0].Plugin, p.Sinks[0].Name}
-	want := []any{"orders", RoleBoth, sdk.GranularityBatch, int64(128 << 20), int64(64 << 20), 10 * time.Second, 30 * time.Second, OnGapFail, OnDivergenceFail, 0, "queue", "lake", "files"}
+	want := []any{"orders", RoleBoth, sdk.GranularityBatch, int64(128 << 20), int64(64 << 20), 10 * time.Second, 25 * time.Second, OnGapFail, OnDivergenceFail, 0, "queue", "lake", "files"}
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got  %v\nwant %v", got, want)
 	}

@@ -38,7 +38,7 @@ var pipelineAttributes = []attribute[*Pipeline]{
 	{"max_ack_delay", cty.String, "10s", func(p *Pipeline, v cty.Value) error {
 		return setDuration(&p.MaxAckDelay, v, 10*time.Millisecond, time.Hour)
 	}},
-	{"shutdown_timeout", cty.String, "30s", func(p *Pipeline, v cty.Value) error {
+	{"shutdown_timeout", cty.String, "25s", func(p *Pipeline, v cty.Value) error {
 		return setDuration(&p.ShutdownTimeout, v, time.Millisecond, time.Hour)
 	}},
 	{"on_gap", cty.String, "fail", func(p *Pipeline, v cty.Value) error {

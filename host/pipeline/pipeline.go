@@ -88,7 +88,7 @@ type Config struct {
 const (
 	DefaultMemoryBudget    = 128 << 20
 	DefaultMaxAckDelay     = 10 * time.Second
-	DefaultShutdownTimeout = 30 * time.Second
+	DefaultShutdownTimeout = 25 * time.Second
 )
 
 // Pipeline is one pipeline. Run it once.

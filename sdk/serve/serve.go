@@ -34,7 +34,7 @@ const flushTime = 200 * time.Millisecond
 // slog's default logger: what a plugin logs there goes to the host.
 //
 // The process ends by itself within ten seconds after the host is gone.
-// SIGINT is ignored (a person's Ctrl-C is the host's to act on); SIGTERM ends
+// SIGINT and SIGHUP are ignored (they are the host's to act on); SIGTERM ends
 // the session in good order.
 func Main(p sdk.Plugin) {
 	if len(os.Args) == 2 && os.Args[1] == "--describe" {
@@ -46,7 +46,7 @@ func Main(p sdk.Plugin) {
 	}
 	// A host that was killed no longer reads what this process logs. That must
 	// not end it before its session is settled.
-	signal.Ignore(syscall.SIGPIPE)
+	signal.Ignore(syscall.SIGPIPE, syscall.SIGHUP)
 	slog.SetDefault(newLogger(os.Stderr))
 	server := wire.NewServer(p, wire.Options{})
 	life := newLifetime(func(reason string) { leave(server, reason) })
