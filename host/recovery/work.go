@@ -183,6 +183,9 @@ func (r *Worker) complete(ctx context.Context, w *sdk.RecoveryWindow, before int
 	}
 	faultpoint.Hit("complete")
 	err = r.cfg.Store.CompleteWindow(ctx, sdk.WindowCompletion{ID: w.ID, Fence: w.Fence, Done: doneOf(done, hull), Unrecoverable: lost})
+	if err == nil {
+		delete(r.claimed, w.ID)
+	}
 	if sdk.KindOf(err) == sdk.KindRejected { // since it was read, coverage was taken back: the sink has lost what it had
 		return sdk.Errorf(sdk.KindRetryable, "complete window", "%w", err)
 	}

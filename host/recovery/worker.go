@@ -66,7 +66,8 @@ type Worker struct {
 	// lastSession and run begin at random: they are never used again.
 	lastSession, run uint64
 	watched          map[uint64]watched
-	checked          time.Time // zero: the sink is to be asked what it holds
+	claimed          map[uint64]uint64 // the fences of the windows that are leased to this worker
+	checked          time.Time         // zero: the sink is to be asked what it holds
 	// again is, while somebody asks for a retry, what was set aside and is in no
 	// window yet. It is planned once: what is refused again stays refused.
 	again map[sdk.Stream]*coverage.Set
@@ -78,6 +79,7 @@ type Worker struct {
 
 	mu      sync.Mutex
 	backlog Backlog
+	wait    Wait
 	lost    map[sdk.Stream]*coverage.Set
 }
 
@@ -91,7 +93,7 @@ type watched struct {
 func New(cfg Config) *Worker {
 	var b [16]byte
 	rand.Read(b[:]) // never fails
-	return &Worker{cfg: cfg, log: cfg.Logger.With("sink", cfg.Lane), watched: map[uint64]watched{}, lost: map[sdk.Stream]*coverage.Set{}, again: map[sdk.Stream]*coverage.Set{}, spread: map[sdk.Stream]float64{}, searches: map[uint64]*search{}, health: health{ended: 1},
+	return &Worker{cfg: cfg, log: cfg.Logger.With("sink", cfg.Lane), watched: map[uint64]watched{}, claimed: map[uint64]uint64{}, lost: map[sdk.Stream]*coverage.Set{}, again: map[sdk.Stream]*coverage.Set{}, spread: map[sdk.Stream]float64{}, searches: map[uint64]*search{}, health: health{ended: 1},
 		lastSession: binary.BigEndian.Uint64(b[:8]) >> 2, run: binary.BigEndian.Uint64(b[8:]) >> 2}
 }
 
@@ -104,7 +106,7 @@ func (r *Worker) Backlog() Backlog {
 
 // Run plans and works until ctx ends.
 func (r *Worker) Run(ctx context.Context) {
-	defer r.Close(ctx)
+	defer r.Leave(ctx)
 	for fails := 0; ctx.Err() == nil && !r.stopping(); {
 		worked, err := r.Once(ctx, nil, Options{WindowRows: r.cfg.WindowRows})
 		r.mu.Lock()
@@ -122,6 +124,7 @@ func (r *Worker) Run(ctx context.Context) {
 			}
 			fails++
 			wait = backoff(fails)
+			r.waitFor("trying again after: "+err.Error(), time.Now().Add(wait))
 			r.log.Warn("recovery failed; trying again", "error", err, "in", wait)
 		case worked > 0:
 			fails = 0
@@ -164,7 +167,7 @@ func (r *Worker) rest(ctx context.Context, d time.Duration) bool {
 // now and then, like a plugin that is just being started again: the third
 // failure without a window between ends it.
 func (r *Worker) All(ctx context.Context) (windows int, err error) {
-	defer r.Close(ctx)
+	defer r.Leave(ctx)
 	began, fails := time.Now(), 0
 	for {
 		n, err := r.Once(ctx, nil, Options{WindowRows: r.cfg.WindowRows})
@@ -213,6 +216,8 @@ func (r *Worker) Once(ctx context.Context, streams []sdk.Stream, o Options) (win
 		if err != nil || w == nil {
 			return windows, errors.Join(failed, cmp.Or(err, unknown))
 		}
+		r.claimed[w.ID] = w.Fence
+		r.waitFor("", time.Time{})
 		err = r.work(ctx, w)
 		if err == nil {
 			windows, row = windows+1, 0
@@ -384,6 +389,8 @@ func (r *Worker) claim(ctx context.Context) (*sdk.RecoveryWindow, error) {
 		return nil, err
 	}
 	r.watch(windows)
+	r.keepClaims(windows)
+	r.waitForLease(windows)
 	for _, id := range slices.Sorted(maps.Keys(r.watched)) { // the oldest window first
 		seen := r.watched[id]
 		if time.Since(seen.since) < r.cfg.LeaseTTL {
