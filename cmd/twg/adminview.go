@@ -39,6 +39,9 @@ func (p *looked) view(secrets *config.Secrets) view.Pipeline {
 	for _, st := range s.Streams {
 		v.Streams = append(v.Streams, streamView(st, secrets))
 	}
+	for _, w := range p.run.waits(s, secrets, p.answered) {
+		v.Waits = append(v.Waits, w.Wait)
+	}
 	for _, lane := range s.Secondaries {
 		v.Lanes = append(v.Lanes, p.lane(lane, hide))
 	}

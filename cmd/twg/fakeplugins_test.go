@@ -10,6 +10,7 @@ import (
 	"sync"
 	"syscall"
 
+	"github.com/twg-io/twg/host/plugins"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/frame"
 )
@@ -68,6 +69,8 @@ func (l fakeLauncher) sink(_ context.Context, p *checkedPlugin) (sdk.Sink, error
 	}
 	return plugin.(sdk.Sink), nil
 }
+
+func (fakeLauncher) statuses() []plugins.Status { return nil }
 
 func (fakeLauncher) pids() []int { return nil }
 func (fakeLauncher) close()      {}

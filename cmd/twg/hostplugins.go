@@ -139,6 +139,15 @@ func (l *programs) pids() []int {
 	return out
 }
 
+func (l *programs) statuses() (all []plugins.Status) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, s := range l.supervised {
+		all = append(all, s.Status())
+	}
+	return all
+}
+
 // kill does not wait for a close that is under way: it may be what hangs. Who
 // only asks for the processes is done soon.
 func (l *programs) kill() {

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 
 	"github.com/twg-io/twg/host/config"
+	"github.com/twg-io/twg/host/plugins"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -22,6 +23,8 @@ type launcher interface {
 	sink(ctx context.Context, p *checkedPlugin) (sdk.Sink, error)
 	// pids are the processes that run now. Any goroutine may ask.
 	pids() []int
+	// statuses are those of the sources and sinks. Any goroutine may ask.
+	statuses() []plugins.Status
 	// close ends every process in good order and waits; kill does neither.
 	close()
 	kill()

@@ -62,7 +62,9 @@ func (p *progress) run(ctx context.Context) {
 func (p *progress) show() {
 	lines := make([]string, len(p.runs))
 	for i, r := range p.runs {
-		line := progressLine(r.Name, r.pipe.Status(), &p.last[i], time.Now(), r.source != nil)
+		s, now := r.pipe.Status(), time.Now()
+		line := progressLine(r.Name, s, &p.last[i], now, r.source != nil)
+		line = withWaits(r.Name, line, r.waits(&s, p.secrets, now), now, p.screen.terminal)
 		lines[i] = p.secrets.Hide(line) // a topic's name may be one
 	}
 	switch {
@@ -96,6 +98,23 @@ func progressLine(name string, s pipeline.Status, last *mark, now time.Time, sou
 	}
 	*last = mark{now, s.Records, s.Bytes}
 	return name + ": " + strings.Join(parts, "; ")
+}
+
+// shownWaits bounds the line; the log and /ready have them all.
+const shownWaits = 3
+
+// withWaits adds the waits to a pipeline's line. A terminal cuts the line off, so
+// there those that are not routine come first.
+func withWaits(name, line string, waits []wait, now time.Time, terminal bool) string {
+	head, rest := name+": ", strings.TrimPrefix(line, name+": ")
+	for _, w := range waits[:min(len(waits), shownWaits)] {
+		if terminal && !w.routine {
+			head += w.Text(now) + "; "
+		} else {
+			rest += "; " + w.Text(now)
+		}
+	}
+	return head + rest
 }
 
 // flowText says what holds the source back, if anything does.

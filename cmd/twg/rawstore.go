@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"time"
 
@@ -26,8 +27,10 @@ type storeFile struct {
 	launcher launcher
 	// app is the command's, with secrets hidden in what it prints: a topic's
 	// name may be one.
-	app     *app
-	timeout time.Duration
+	app         *app
+	timeout     time.Duration
+	log         *slog.Logger
+	stopWaitLog func()
 }
 
 // openStores checks a file and opens the stores of its pipelines by starting
@@ -50,17 +53,22 @@ func (f *storeFlags) openStores(ctx context.Context, a *app, also parts) (*store
 			return nil, usageError("there is no pipeline %q in %s", f.Pipeline, f.File)
 		}
 	}
-	l, err := a.newLauncher(a.pluginDir(c.config), a.newLogger(a.stderr, c.config.Secrets))
+	log := a.newLogger(a.stderr, c.config.Secrets)
+	l, err := a.newLauncher(a.pluginDir(c.config), log)
 	if err != nil {
 		return nil, &exitError{exitEnvironment, err}
 	}
 	onKill(l.kill)
 	hiding := *a
 	hiding.stdout = hidingWriter{a.stdout, c.config.Secrets}
-	return &storeFile{checkedFile: c, launcher: l, app: &hiding, timeout: f.ConnectTimeout}, nil
+	return &storeFile{checkedFile: c, launcher: l, app: &hiding, timeout: f.ConnectTimeout,
+		log: log, stopWaitLog: logPluginWaits(ctx, log, l, c.config.Secrets)}, nil
 }
 
-func (f *storeFile) close() { f.launcher.close() }
+func (f *storeFile) close() {
+	f.stopWaitLog()
+	f.launcher.close()
+}
 
 // one is the pipeline of a command that acts on one.
 func (f *storeFile) one() (*checkedPipeline, error) {

@@ -45,6 +45,7 @@ type recoverParts struct {
 	recovery        config.Recovery
 	limits          sdk.Limits
 	log             *slog.Logger
+	secrets         *config.Secrets
 }
 
 // recoverRequest says what is to be rebuilt.
@@ -168,7 +169,7 @@ func (c *recoverCmd) parts(ctx context.Context, f *storeFile, p *checkedPipeline
 	cfg := pipelineConfig(p)
 	return recoverParts{
 		pipeline: p.Name, owner: cfg.Owner, lane: s.Name, raw: store.(sdk.Replayer), store: store, sink: sink, caps: s.plugin.caps,
-		attempts: s.Attempts, recovery: p.Recovery, limits: cfg.Limits, log: log,
+		attempts: s.Attempts, recovery: p.Recovery, limits: cfg.Limits, log: log, secrets: f.config.Secrets,
 	}, nil
 }
 

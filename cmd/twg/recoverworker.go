@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/twg-io/twg/host/admin/view"
 	"github.com/twg-io/twg/host/recovery"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
@@ -121,7 +122,8 @@ type recovering struct {
 // run works until nothing of the request is missing, or until three leases have
 // passed in which nothing could be done: whoever held a window had time.
 func (j *recovering) run(ctx context.Context) error {
-	defer func() { j.worker.Close(context.WithoutCancel(ctx)) }()
+	defer func() { j.worker.Leave(context.WithoutCancel(ctx)) }()
+	defer logWaits(ctx, j.log, j.waits)()
 	o := recovery.Options{WindowRows: j.recovery.WindowRows, Within: coverage.Interval{From: j.request.from, Next: j.request.to}, RetrySetAside: j.request.retryRejected}
 	fails := 0
 	for quiet := time.Now(); ; {
@@ -146,6 +148,11 @@ func (j *recovering) run(ctx context.Context) error {
 		case <-time.After(min(j.recovery.Interval, j.recovery.LeaseTTL/3)):
 		}
 	}
+}
+
+func (j *recovering) waits(now time.Time) []wait {
+	w := j.worker.Waiting()
+	return worthShowing([]wait{{Wait: view.Wait{Part: "recovery " + j.lane, Reason: w.Reason, Since: w.Since, Until: w.Until}}}, j.secrets, now)
 }
 
 // done reports whether nothing of the request is left to recovery: neither a

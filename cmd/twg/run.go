@@ -145,6 +145,7 @@ func (r *run) runTogether(ctx context.Context, cancel context.CancelFunc) {
 	}
 	others.Go(func() { p.run(shown) })
 	for i, pr := range r.pipelines {
+		defer pr.logWaits(ctx, r.log, r.secrets)()
 		others.Go(func() { pr.startup.watchSink(shown, pr.pipe.Status) })
 		if r.lookout != nil {
 			others.Go(func() { r.lookout.watch(shown, i) })

@@ -123,6 +123,8 @@ type Status struct {
 	// Failing is when the first session ended since the sink last took something,
 	// or had nothing to take.
 	Failing time.Time
+	// Retry is when the next session is opened, after one has failed.
+	Retry time.Time
 }
 
 // New returns a lane that does nothing until Run.

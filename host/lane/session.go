@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/binary"
+	"errors"
 	"maps"
 	"slices"
 	"sync"
@@ -72,10 +73,20 @@ func (l *Lane) Run(ctx context.Context) {
 			fails = 0
 		}
 		fails++
-		l.log.Warn("secondary's session ended; opening a new one", "error", err, "in", backoff(fails))
+		l.retryIn(backoff(fails), err)
 		if !pause(ctx, backoff(fails)) {
 			return
 		}
+	}
+}
+
+// retryIn announces the next session. A kill is logged by the plugin's supervisor.
+func (l *Lane) retryIn(d time.Duration, err error) {
+	l.mu.Lock()
+	l.stat.Retry = time.Now().Add(d)
+	l.mu.Unlock()
+	if !errors.As(err, new(interface{ Logged() })) {
+		l.log.Warn("secondary's session ended; opening a new one", "error", err, "in", d)
 	}
 }
 

@@ -32,6 +32,9 @@ func (p *Pipeline) flushIfDue() {
 }
 
 func (o *outbound) flush(to uint64) {
+	if !o.owesFlush() {
+		o.askedAt = time.Now()
+	}
 	o.unasked = unasked{flushed: to, first: to + 1}
 	for seq := to + 1; seq <= o.lastSeq; seq++ {
 		if s := o.sent[seq]; s != nil {
@@ -39,6 +42,16 @@ func (o *outbound) flush(to uint64) {
 		}
 	}
 	o.ses.flush(to)
+}
+
+// owesFlush reports whether a batch that a Flush has asked about is unanswered.
+func (o *outbound) owesFlush() bool {
+	for seq := range o.sent {
+		if seq <= o.unasked.flushed {
+			return true
+		}
+	}
+	return false
 }
 
 // oldestUnasked is when the oldest batch was sent that nobody has asked about.

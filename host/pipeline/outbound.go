@@ -18,6 +18,7 @@ type outbound struct {
 	sent     map[uint64]*sending
 	lastSeq  uint64
 	unasked  unasked
+	askedAt  time.Time // of the oldest Flush that is not answered
 	fails    int
 }
 
@@ -72,6 +73,9 @@ func (p *Pipeline) send(it *item) {
 // sendLater sends what was retryable again, after a pause.
 func (p *Pipeline) sendLater(it *item) {
 	it.attempts++
+	if now := time.Now(); !p.at.sinkRetry.After(now) {
+		p.at.sinkRetry = now.Add(backoff(it.attempts))
+	}
 	ses := p.out.ses
 	time.AfterFunc(backoff(it.attempts), func() {
 		p.box.post(func() {
@@ -170,7 +174,9 @@ func (p *Pipeline) sessionDown(ses *session, err error) {
 		p.halt(err)
 		return
 	}
-	p.log.Warn("sink session failed; opening a new one", "error", err)
+	if !logged(err) {
+		p.log.Warn("sink session failed; opening a new one", "error", err)
+	}
 }
 
 func (it *item) span(s sdk.Stream, run uint64) int {

@@ -137,6 +137,7 @@ type Pipeline struct {
 	topics       topics
 	commits      committer
 	stopping     *stopping
+	at           moments
 	stat         Status
 }
 
@@ -155,6 +156,7 @@ func New(cfg Config) *Pipeline {
 	}
 	p.flow = newControl(&p.cfg)
 	p.stat.Observed.Measured = newMeasured()
+	p.at.began = time.Now()
 	p.out.init()
 	if s, ok := cfg.Sink.(sdk.OffsetStore); ok && cfg.SinkCaps.OffsetStore {
 		p.store = s

@@ -117,7 +117,8 @@ func (p *Pipeline) runSink(ctx, end context.Context) {
 			fails = 0
 		}
 		fails++
-		p.box.post(func() { p.sessionDown(ses, err) })
+		retry := time.Now().Add(backoff(fails))
+		p.box.post(func() { p.at.sinkRetry = retry; p.sessionDown(ses, err) })
 		if !p.pauseOrStop(ctx, backoff(fails)) {
 			return
 		}

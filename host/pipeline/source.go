@@ -2,6 +2,7 @@ package pipeline
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"time"
 
@@ -46,7 +47,8 @@ func (p *Pipeline) runSource(ctx, end context.Context) {
 			fails = 0
 		}
 		fails++
-		p.box.post(func() { p.sourceFailed(src, err) })
+		retry := time.Now().Add(backoff(fails))
+		p.box.post(func() { p.at.sourceRetry = retry; p.sourceFailed(src, err) })
 		if !pause(ctx, backoff(fails)) {
 			return
 		}
@@ -143,10 +145,13 @@ func (p *Pipeline) sourceFailed(src *source, err error) {
 		p.halt(err)
 		return
 	}
-	if p.stopping == nil {
+	if p.stopping == nil && !logged(err) {
 		p.log.Warn("source failed; opening it again", "error", err)
 	}
 }
+
+// logged reports whether err is the kill of a plugin, which its supervisor logs.
+func logged(err error) bool { return errors.As(err, new(interface{ Logged() })) }
 
 // backoff is the pause after n failures in a row: 100 ms doubling to longestPause.
 func backoff(n int) time.Duration {

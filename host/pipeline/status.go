@@ -31,6 +31,8 @@ type Status struct {
 	Streams     []StreamStatus
 	Secondaries []SecondaryStatus
 	Observed    Observed
+	// Waits include those that have only just begun.
+	Waits []Wait
 }
 
 // SecondaryStatus is where a secondary stands.
@@ -105,6 +107,7 @@ func (p *Pipeline) snapshot() Status {
 	p.stat.Streams = nil
 	p.stat.Secondaries = p.secondaries()
 	p.observe()
+	p.stat.Waits = p.waits()
 	now, waiting := time.Now(), p.oldestWaiting()
 	for _, st := range p.streams {
 		s := StreamStatus{Stream: st.key, Committed: st.committed(), Began: st.began, Frontier: sdk.NoPosition, Tail: sdk.NoPosition, End: st.end}
@@ -112,6 +115,9 @@ func (p *Pipeline) snapshot() Status {
 			s.Committed, s.Frontier, s.Tail = g.Committed, g.Frontier, g.Tail
 		}
 		s.LagAge, s.Holes = st.lagAge(now, s.settled(), waiting[st.run]), st.holes()
+		if s.End >= 0 { // the source tells the end only now and then
+			s.End = max(s.End, s.Tail, s.Committed)
+		}
 		p.stat.Streams = append(p.stat.Streams, s)
 	}
 	slices.SortFunc(p.stat.Streams, func(a, b StreamStatus) int {

@@ -103,6 +103,7 @@ func (p *Pipeline) drop(st *stream) {
 	p.endRun(st)
 	if p.live(st) {
 		delete(p.streams, st.assignment.Stream)
+		p.at.dropped = time.Now()
 	}
 	p.unkey(st)
 }

@@ -135,6 +135,9 @@ func (s *fakeSink) Open(_ context.Context, ses sdk.Session) (sdk.Writer, error) 
 	if s.set.Mode == "openfatal" {
 		return nil, sdk.Errorf(sdk.KindFatal, "open log", "the directory is not ours")
 	}
+	if s.set.Mode == "waits" {
+		reportWaits()
+	}
 	s.ses, s.prev = ses, nil
 	return s, nil
 }

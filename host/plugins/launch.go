@@ -56,6 +56,7 @@ type Process struct {
 	client *goplugin.Client
 	plugin *wire.Client
 	tail   *tail
+	waits  waits
 	why    atomic.Pointer[error] // why the supervisor killed it
 }
 
@@ -104,7 +105,7 @@ func (p *Process) config(prog *program, sockets string, opt Options) *goplugin.C
 		AutoMTLS:         true,
 		SkipHostEnv:      true,
 		StartTimeout:     opt.startTimeout(),
-		Logger:           newHclog(opt.logger()),
+		Logger:           newHclog(opt.logger(), &p.waits),
 		Stderr:           p.tail,
 		SyncStdout:       p.tail,
 		SyncStderr:       p.tail,

@@ -11,16 +11,22 @@ import (
 
 // newHclog gives go-plugin a logger that ends in the host's. What a plugin
 // logged keeps its level; what go-plugin itself has to say is for debugging.
-func newHclog(to *slog.Logger) hclog.Logger {
+func newHclog(to *slog.Logger, w *waits) hclog.Logger {
 	l := hclog.NewInterceptLogger(&hclog.LoggerOptions{Level: hclog.Debug, Output: io.Discard})
-	l.RegisterSink(slogSink{to})
+	l.RegisterSink(slogSink{to, w})
 	return l
 }
 
-type slogSink struct{ to *slog.Logger }
+type slogSink struct {
+	to    *slog.Logger
+	waits *waits
+}
 
 // Accept implements hclog.SinkAdapter. A name marks a plugin's own line.
 func (s slogSink) Accept(name string, level hclog.Level, msg string, args ...any) {
+	if s.waits.take(msg, args) {
+		return
+	}
 	to := slog.LevelDebug
 	if name != "" && name != "stdio" {
 		to = levels[level]

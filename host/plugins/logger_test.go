@@ -13,7 +13,7 @@ func TestPluginsLinesKeepTheirLevel(t *testing.T) {
 			return slog.Attr{}
 		}
 		return a
-	}})))
+	}})), &waits{})
 	h.Error("go-plugin's own chatter")
 	h.Named("twg-plugin-x").Warn("slow broker", "addr", "a:1", "timestamp", "now", "n", 3)
 	if got, want := b.String(), "level=WARN msg=\"slow broker\" addr=a:1 n=3\n"; got != want {

@@ -65,7 +65,9 @@ func (p *Process) killedBy(err error) bool {
 
 // retire kills the process for a reason that ended tells.
 func (p *Process) retire(why error) {
-	p.why.CompareAndSwap(nil, &why)
+	if running(p) {
+		p.why.CompareAndSwap(nil, &why)
+	}
 	p.Kill()
 }
 
@@ -126,6 +128,31 @@ func (p *Process) explain(err error) error {
 	case <-time.After(wait):
 		return err
 	}
-	return &sdk.Error{Op: "plugin " + p.file.Name, Kind: sdk.KindOf(err), Scope: sdk.ScopePlugin,
-		Err: fmt.Errorf("%w; process %d %s%s", err, p.PID(), p.ended(), p.tail)}
+	cause := fmt.Errorf("%w; process %d %s%s", err, p.PID(), p.ended(), p.tail)
+	if p.killedBy(err) {
+		cause = killedError{err, fmt.Sprintf("process %d %s%s", p.PID(), p.ended(), p.tail)}
+	}
+	return &sdk.Error{Op: "plugin " + p.file.Name, Kind: sdk.KindOf(err), Scope: sdk.ScopePlugin, Err: cause}
+}
+
+// killedError is a call that failed because somebody killed the process. What
+// the connection said about it tells users nothing.
+type killedError struct {
+	cause error
+	how   string
+}
+
+func (e killedError) Error() string { return e.how }
+func (e killedError) Unwrap() error { return e.cause }
+
+// Logged tells the session's owner that the supervisor has logged the kill.
+func (killedError) Logged() {}
+
+// lastWordsIfKilled is what a process wrote last, if a signal ended it. After an
+// exit that is part of the session's error.
+func (p *Process) lastWordsIfKilled() string {
+	if p.child.Load().signaled() {
+		return p.tail.String()
+	}
+	return ""
 }

@@ -35,10 +35,11 @@ type Supervisor struct {
 
 // state is what a supervisor's process is doing.
 type state struct {
-	proc     *Process // nil: none runs
-	restarts int
-	last     error // why the last process ended or did not start
-	fatal    bool  // no other will be started
+	proc       *Process // nil: none runs
+	restarts   int
+	last       error     // why the last process ended or did not start
+	down, next time.Time // since when none runs, and when the next one is started
+	fatal      bool      // no other will be started
 }
 
 // Status is for people and metrics.
@@ -49,6 +50,8 @@ type Status struct {
 	Restarts int
 	// Last says why the last process ended; nil: none has.
 	Last error
+	// Waits are those of the process that runs, or the pause before the next one.
+	Waits []Wait
 }
 
 // errIdle: the process had nothing to do. That is no failure, and the next one is there
@@ -87,13 +90,20 @@ func (s *Supervisor) run(ctx context.Context, p *Process) {
 			return
 		}
 		idle := errors.Is(err, errIdle) && time.Since(began) >= s.spec.Backoff.Healthy // else it would be started without end
+		var delay time.Duration
+		if !idle {
+			delay = d.next(time.Since(began))
+		}
 		s.set(func(st *state) {
-			st.proc = nil
+			if st.proc != nil {
+				st.down = time.Now()
+			}
+			st.proc, st.next = nil, time.Now().Add(delay)
 			if err != nil && !idle {
 				st.last = err
 			}
 		})
-		if !idle && !sleep(ctx, d.next(time.Since(began))) {
+		if !idle && !sleep(ctx, delay) {
 			return
 		}
 		if p = s.again(ctx, idle); p == nil && s.gaveUp() {
@@ -114,7 +124,9 @@ func (s *Supervisor) attend(ctx context.Context, p *Process) error {
 	if p.why.Load() == nil && p.child.Load().idle() {
 		return errIdle
 	}
-	s.spec.Options.logger().Warn("a plugin's process has ended", "plugin", s.spec.File.Name, "pid", p.PID(), "how", p.ended())
+	if p.why.Load() == nil { // else the owner of the failed session has logged why
+		s.spec.Options.logger().Warn("a plugin's process has ended; starting a new one", "plugin", s.spec.File.Name, "pid", p.PID(), "how", p.ended()+p.lastWordsIfKilled())
+	}
 	return fmt.Errorf("plugin %s: process %d %s%s", s.spec.File.Name, p.PID(), p.ended(), p.tail)
 }
 
@@ -242,7 +254,10 @@ func (s *Supervisor) Status() Status {
 	defer s.mu.Unlock()
 	st := Status{Name: s.spec.File.Name, Restarts: s.now.restarts, Last: s.now.last}
 	if s.now.proc != nil && running(s.now.proc) {
-		st.PID = s.now.proc.PID()
+		st.PID, st.Waits = s.now.proc.PID(), s.now.proc.waits.all()
+	}
+	if s.now.proc == nil && s.now.last != nil && !s.now.fatal {
+		st.Waits = []Wait{{sdk.Wait{Reason: "restarting after: " + s.now.last.Error(), Until: s.now.next}, s.now.down}}
 	}
 	return st
 }

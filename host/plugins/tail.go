@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -13,6 +14,10 @@ const (
 	tailLines    = 20
 	tailLineSize = 1 << 10
 )
+
+// routine matches log records below the level of errors. They are in the host's
+// log already and do not explain why a process ended.
+var routine = regexp.MustCompile(`^\{.*"@level":"(trace|debug|info|warn)"`)
 
 // tail keeps the last lines that a plugin wrote, for errors.
 type tail struct {
@@ -36,7 +41,7 @@ func (t *tail) Write(p []byte) (int, error) {
 }
 
 func (t *tail) end() {
-	if len(t.open) > 0 {
+	if len(t.open) > 0 && !routine.Match(t.open) {
 		t.lines = append(t.lines, readable(string(t.open)))
 	}
 	t.open = t.open[:0]

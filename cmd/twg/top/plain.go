@@ -84,6 +84,9 @@ func line(p *view.Pipeline, l *Look, h *history) string {
 	for i := range p.Lanes {
 		text += "; " + p.Lanes[i].Name + ": " + strings.Join(laneParts(&p.Lanes[i]), ", ")
 	}
+	for _, w := range p.Waits {
+		text += "; " + w.Text(l.Host.At)
+	}
 	return text
 }
 

@@ -23,6 +23,7 @@ func (c *check) all() {
 	}
 	if c.p.Stopping {
 		c.reason(Stopping, "", time.Time{}, "the pipeline is coming to its end")
+		c.waits()
 		return
 	}
 	if silent(c.p, c.now) >= SilentAfter {
@@ -36,6 +37,30 @@ func (c *check) all() {
 		c.commits()
 	}
 	c.lanes()
+	c.waits()
+}
+
+// waits are notes unless they block: a source may wait and be well.
+func (c *check) waits() {
+	for _, w := range c.p.Waits {
+		r := Reason{Code: Waiting, Pipeline: c.p.Name, Part: w.Part, Detail: w.Detail(c.now), Since: w.Since, Until: w.Until}
+		if w.Blocks {
+			c.reasons = append(c.reasons, r)
+		} else {
+			c.notes = append(c.notes, r)
+		}
+	}
+}
+
+// unassigned says why the source has no stream, as far as that is known.
+func (c *check) unassigned() string {
+	const text = "the source has been given no stream to read"
+	for _, w := range c.p.Waits {
+		if w.Part == "source" {
+			return text + ": " + w.Detail(c.now)
+		}
+	}
+	return text
 }
 
 func (c *check) reason(code Code, part string, since time.Time, detail string) {
@@ -97,7 +122,7 @@ func (c *check) source() {
 		c.reason(NotStarted, "", s.Idle.Since, s.Idle.Text)
 	}
 	if len(c.p.Streams) == 0 && !(s.MayBeEmpty && s.Open) {
-		c.reason(NoAssignment, part, time.Time{}, "the source has been given no stream to read")
+		c.reason(NoAssignment, part, time.Time{}, c.unassigned())
 	}
 }
 

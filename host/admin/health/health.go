@@ -49,6 +49,7 @@ const (
 	SinkFailing       Code = "sink_failing"
 	CommitAge         Code = "commit_age"
 	RecoveryFailing   Code = "recovery_failing"
+	Waiting           Code = "waiting"
 	Unresponsive      Code = "unresponsive"
 	Stuck             Code = "stuck"
 	Stopping          Code = "stopping"
@@ -56,7 +57,7 @@ const (
 )
 
 // Codes are all of them.
-var Codes = []Code{Starting, PluginDown, SourceFailing, BrokerUnreachable, TopicAbsent, NoAssignment, NotStarted, SinkFailing, CommitAge, RecoveryFailing, Unresponsive, Stuck, Stopping, Ended}
+var Codes = []Code{Starting, PluginDown, SourceFailing, BrokerUnreachable, TopicAbsent, NoAssignment, NotStarted, SinkFailing, CommitAge, RecoveryFailing, Waiting, Unresponsive, Stuck, Stopping, Ended}
 
 // Reason is one thing that is wrong.
 type Reason struct {
@@ -68,6 +69,8 @@ type Reason struct {
 	// Since is when it began, as far as that is known; ForSeconds how long ago.
 	Since      time.Time `json:"since,omitzero"`
 	ForSeconds float64   `json:"for_seconds,omitempty"`
+	// Until is when a wait ends or the next attempt is made, if that is known.
+	Until time.Time `json:"until,omitzero"`
 }
 
 // Verdict is the answer. Notes are what is wrong and keeps nobody from being

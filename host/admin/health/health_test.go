@@ -40,6 +40,14 @@ type readyCase struct {
 var readyCases = map[string]readyCase{
 	"nothing is wrong": {breaks: func(*view.Pipeline, time.Time) {}},
 
+	"the source waits": {breaks: func(p *view.Pipeline, _ time.Time) { p.Waits = []view.Wait{{Part: "source", Reason: "a transaction"}} }, notes: []Code{Waiting}},
+	"a wait blocks": {breaks: func(p *view.Pipeline, now time.Time) {
+		p.Waits = []view.Wait{{Part: "sink db", Reason: "a lock", Since: now.Add(-time.Minute), Until: now.Add(time.Minute), Blocks: true}}
+	}, want: []Code{Waiting}, says: "in 1m0s"},
+	"a wait explains that nothing is assigned": {breaks: func(p *view.Pipeline, _ time.Time) {
+		p.Streams, p.Waits = nil, []view.Wait{{Part: "source", Reason: "a dead member"}}
+	}, want: []Code{NoAssignment}, notes: []Code{Waiting}, says: "a dead member"},
+
 	"no process of the source":   {breaks: func(p *view.Pipeline, _ time.Time) { p.Plugins[0].PID, p.Plugins[0].Last = 0, "was killed by signal 9" }, want: []Code{PluginDown}, says: "was killed by signal 9"},
 	"the sink's process stopped": {breaks: func(p *view.Pipeline, _ time.Time) { p.Plugins[1].Stopped = true }, want: []Code{PluginDown}, says: "kill -CONT 8"},
 	"no process of a secondary":  {breaks: func(p *view.Pipeline, _ time.Time) { p.Plugins[2].PID = 0 }, notes: []Code{PluginDown}},

@@ -59,6 +59,7 @@ type Pipeline struct {
 	Streams []Stream `json:"streams"`
 	Lanes   []Lane   `json:"lanes,omitempty"`
 	Plugins []Plugin `json:"plugins"`
+	Waits   []Wait   `json:"waits,omitempty"`
 	// Flow is nil where there is no flow control.
 	Flow *Flow `json:"flow,omitempty"`
 }
