@@ -102,7 +102,7 @@ func (p *peer) gather(ctx context.Context) (records [][]byte, err error) {
 // fill reads more, with credit, and makes room for it.
 func (p *peer) fill(ctx context.Context) error {
 	p.hi, p.lo = copy(p.buf, p.buf[p.lo:p.hi]), 0
-	if p.hi == len(p.buf) {
+	if p.hi == len(p.buf) || len(p.buf) < readBytes {
 		p.buf = slices.Grow(p.buf, max(readBytes, len(p.buf)))
 		p.buf = p.buf[:cap(p.buf)]
 	}

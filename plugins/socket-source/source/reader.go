@@ -23,8 +23,8 @@ type reader struct {
 	decoder framing.Decoder
 	tls     *tls.Config // nil: none
 
-	// seats bounds connections without resume; speaker is the peer that speaks
-	// for the stream with it.
+	// seats bounds connections. With resume, speaker is the one that speaks for
+	// the stream.
 	seats   chan struct{}
 	speaker speaker
 
@@ -37,7 +37,7 @@ type reader struct {
 func open(set *Settings, log *slog.Logger, ev sdk.Events) (*reader, error) {
 	r := &reader{
 		set: set, log: log, events: ev, limits: ev.Limits(), decoder: decoderOf(set),
-		stream: newStream(sdk.Stream{Cluster: set.Cluster, Topic: set.Stream}), seats: make(chan struct{}, set.MaxConnections),
+		stream: newStream(sdk.Stream{Cluster: set.Cluster, Topic: set.Stream}), seats: make(chan struct{}, set.seats()),
 	}
 	if set.TLS != nil {
 		var err error

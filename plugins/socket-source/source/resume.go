@@ -10,9 +10,10 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// resume asks the peer to go on where the run is, and sends what it says under
-// that run. A new run needs a new connection.
-func (p *peer) resume(ctx context.Context) error {
+// resume asks the peer for the first record that is not durable, and sends what
+// it says under the current run. A new run needs a new connection. hangUp ends
+// this one.
+func (p *peer) resume(ctx context.Context, hangUp context.CancelFunc) error {
 	r, err := p.reader.stream.current(ctx)
 	if err != nil {
 		return nil
@@ -22,17 +23,19 @@ func (p *peer) resume(ctx context.Context) error {
 	defer cancel()
 	stop := context.AfterFunc(r.ctx, func() { cancel(); p.conn.Close() })
 	defer stop()
-	a, err := p.ask(ctx, r)
+	asked := r.durableAt(p.reader.stream)
+	a, err := p.ask(asked)
 	if err != nil || ctx.Err() != nil {
 		return unlessOver(ctx, err)
 	}
-	if a.position != r.next {
+	defer p.speaker.replace(hangUp)() // from here on nobody else moves r.next
+	if a.position < asked || a.position > r.next {
 		return p.gap(whole, r, a.position)
 	}
 	if a.acks {
-		p.wg.Go(func() { p.acknowledge(ctx, r) })
+		p.wg.Go(func() { p.acknowledge(ctx, r, asked) })
 	}
-	return unlessOver(ctx, p.goOn(ctx, r))
+	return unlessOver(ctx, p.goOn(ctx, r, r.next-a.position))
 }
 
 // unlessOver: what ends a connection whose run has ended is no news.
@@ -44,15 +47,15 @@ func unlessOver(ctx context.Context, err error) error {
 }
 
 // ask sends RESUME and reads the answer.
-func (p *peer) ask(ctx context.Context, r *run) (answer, error) {
+func (p *peer) ask(next int64) (answer, error) {
 	deadline := time.Now().Add(p.set.HandshakeTimeout)
 	if err := p.conn.SetWriteDeadline(deadline); err != nil {
 		return answer{}, err
 	}
-	if _, err := p.conn.Write([]byte(resumeLine(p.set.Stream, r.next))); err != nil {
-		return answer{}, fmt.Errorf("send RESUME: %w", err)
+	if _, err := p.conn.Write([]byte(resumeLine(p.set.Stream, next))); err != nil {
+		return answer{}, fmt.Errorf("send RESUME: %w", asProbe(err))
 	}
-	p.buf = make([]byte, readBytes)
+	p.buf = make([]byte, maxAnswer+1)
 	for {
 		end := bytes.IndexByte(p.buf[:p.hi], '\n')
 		if end > maxAnswer || end < 0 && p.hi > maxAnswer {
@@ -63,6 +66,9 @@ func (p *peer) ask(ctx context.Context, r *run) (answer, error) {
 			return parseAnswer(string(p.buf[:end]))
 		}
 		if err := p.read(deadline); err != nil {
+			if p.hi == 0 {
+				err = asProbe(err)
+			}
 			return answer{}, fmt.Errorf("read the answer to RESUME: %w", err)
 		}
 	}
@@ -75,15 +81,22 @@ func (p *peer) gap(ctx context.Context, r *run, available int64) error {
 	if err := p.reader.stream.finish(ctx, r); err != nil {
 		return nil
 	}
+	advice := ""
+	if available < r.next {
+		advice = " (if it has lost its count, give the setting stream a new name)"
+	}
 	p.events.Gap(sdk.Gap{Stream: id, Run: r.id, Wanted: r.next, Available: available, Cause: sdk.GapOutOfRange,
-		Reason: fmt.Sprintf("the peer %s answered RESUME with position %d", p.conn.RemoteAddr(), available)})
+		Reason: fmt.Sprintf("the peer %s answered RESUME with position %d%s", p.conn.RemoteAddr(), available, advice)})
 	return nil
 }
 
-// goOn sends what comes, under the run.
-func (p *peer) goOn(ctx context.Context, r *run) error {
+// goOn sends what comes, under the run, except for the first repeated records:
+// the host has those from an earlier connection.
+func (p *peer) goOn(ctx context.Context, r *run, repeated int64) error {
 	for {
 		records, err := p.gather(ctx)
+		n := min(repeated, int64(len(records)))
+		records, repeated = records[n:], repeated-n
 		if len(records) > 0 {
 			switch err := p.deliverUnder(ctx, r, records); {
 			case errors.Is(err, errRunOver):
@@ -108,9 +121,9 @@ const (
 
 // acknowledge tells the peer what is durable, until ctx ends. A peer that does
 // not read what it has asked for is cut off.
-func (p *peer) acknowledge(ctx context.Context, r *run) {
+func (p *peer) acknowledge(ctx context.Context, r *run, told int64) {
 	s := p.reader.stream
-	for told := r.durableAt(s); ; {
+	for {
 		var next int64
 		if s.wait(ctx, func() bool { next = r.durable; return next > told }) != nil {
 			return

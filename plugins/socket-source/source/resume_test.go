@@ -103,10 +103,10 @@ func TestNewestSpeaks(t *testing.T) {
 	old.send("OK 0\none\ntwo\n")
 	h.until("waiting for credit", func() bool { return len(h.rows) == 1 && h.waiting > 0 })
 	c := dial(t, "tcp", address)
-	c.expect("RESUME s 1")
+	c.expect("RESUME s 0")
+	c.send("OK 0\none\ntwo again\n")
 	old.expectEnd()
 	h.set(func() { h.credit = 1 << 40 })
-	c.send("OK 1\ntwo again\n")
 	h.await("one", "two again")
 }
 

@@ -23,7 +23,7 @@ type Settings struct {
 	UnixMode    string `twg:"unix_mode" default:"0600" doc:"permissions of the unix socket, octal"`
 	TLS         *TLS   `twg:"tls" doc:"encrypt TCP connections"`
 
-	MaxConnections   int           `twg:"max_connections" default:"64" validate:"min=1,max=10000" doc:"most peers at a time; more wait to be accepted. With resume there is one, and a new one replaces it"`
+	MaxConnections   int           `twg:"max_connections" default:"64" validate:"min=1,max=10000" doc:"most peers at a time; more wait to be accepted. With resume one speaks, and this many may be in the handshake"`
 	MaxFrameBytes    sdk.ByteSize  `twg:"max_frame_bytes" default:"1MiB" validate:"min=1,max=240MiB" doc:"largest record; the connection of a peer that sends a larger one is closed"`
 	IdleTimeout      time.Duration `twg:"idle_timeout" default:"0s" validate:"min=0s" doc:"a peer that sends nothing for so long is cut off; 0s: never"`
 	HandshakeTimeout time.Duration `twg:"handshake_timeout" default:"10s" validate:"min=10ms" doc:"how long a peer may take for TLS and to answer RESUME"`
@@ -102,4 +102,13 @@ func (s *Settings) checkTCP() sdk.Diagnostics {
 func loopback(host string) bool {
 	ip, err := netip.ParseAddr(host)
 	return host == "localhost" || err == nil && ip.IsLoopback()
+}
+
+// seats is how many connections may be open. A speaker whose connection is dead
+// must leave room for its successor.
+func (s *Settings) seats() int {
+	if s.Resume {
+		return s.MaxConnections + 1
+	}
+	return s.MaxConnections
 }
