@@ -207,6 +207,10 @@ const (
 	GapOutOfRange GapCause = iota + 1
 	// GapDiverged: the log was cut and filled anew.
 	GapDiverged
+	// GapBegunAnew: the log was emptied and written again from its start, as is
+	// usual for it (a rotated file). With the capability Renames the host starts it
+	// under a new name, whatever on_divergence says. Available is 0.
+	GapBegunAnew
 )
 
 // Lag is where a stream ends now: End is the first position that does not

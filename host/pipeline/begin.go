@@ -126,6 +126,8 @@ func (s *starter) raiseAlarms(i int, st *stream) {
 	}
 	switch g := st.gap; {
 	case g == nil:
+	case g.Cause == sdk.GapBegunAnew && st.cutAs != (sdk.Stream{}):
+		s.p.log.Info(g.Reason+"; it is read from its beginning as a new stream", "stream", s.names[i].String())
 	case st.cutAs != (sdk.Stream{}):
 		s.p.alarm(fmt.Sprintf("the log of %s was cut (%s), and was read up to %d; what it has from %d on is read as %s", st.key, g.Reason, g.Wanted, s.plan[i].Position, s.names[i].Stream))
 	default:

@@ -16,7 +16,14 @@ func (p *Pipeline) gap(g sdk.Gap) {
 	}
 	cut := g.Cause == sdk.GapDiverged || g.Available < g.Wanted
 	switch {
-	case cut && p.cfg.OnDivergence == DivergenceNewIncarnation && p.cfg.SourceCaps.Renames:
+	case g.Cause == sdk.GapBegunAnew && p.cfg.SourceCaps.Renames:
+		st.cutAs = offsetstore.Successor(st.key)
+		st.target, st.ended = sdk.NoPosition, false // they were the old content's
+	case cut && !p.cfg.SourceCaps.Renames:
+		p.halt(fmt.Errorf("stream %s cannot be read at position %d: %s; its log differs from what was read, from position %d on at the latest",
+			g.Stream, g.Wanted, g.Reason, g.Available))
+		return
+	case cut && p.cfg.OnDivergence == DivergenceNewIncarnation:
 		st.cutAs = offsetstore.Successor(st.key)
 	case cut:
 		p.halt(fmt.Errorf("stream %s cannot be read at position %d: %s; its log differs from what was read, from position %d on at the latest. "+

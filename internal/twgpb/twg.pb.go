@@ -416,6 +416,7 @@ const (
 	GapCause_GAP_CAUSE_UNSPECIFIED  GapCause = 0
 	GapCause_GAP_CAUSE_OUT_OF_RANGE GapCause = 1
 	GapCause_GAP_CAUSE_DIVERGED     GapCause = 2
+	GapCause_GAP_CAUSE_BEGUN_ANEW   GapCause = 3
 )
 
 // Enum value maps for GapCause.
@@ -424,11 +425,13 @@ var (
 		0: "GAP_CAUSE_UNSPECIFIED",
 		1: "GAP_CAUSE_OUT_OF_RANGE",
 		2: "GAP_CAUSE_DIVERGED",
+		3: "GAP_CAUSE_BEGUN_ANEW",
 	}
 	GapCause_value = map[string]int32{
 		"GAP_CAUSE_UNSPECIFIED":  0,
 		"GAP_CAUSE_OUT_OF_RANGE": 1,
 		"GAP_CAUSE_DIVERGED":     2,
+		"GAP_CAUSE_BEGUN_ANEW":   3,
 	}
 )
 
@@ -7481,11 +7484,12 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x14START_AT_UNSPECIFIED\x10\x00\x12\x15\n" +
 	"\x11START_AT_EARLIEST\x10\x01\x12\x13\n" +
 	"\x0fSTART_AT_LATEST\x10\x02\x12\x16\n" +
-	"\x12START_AT_TIMESTAMP\x10\x03*Y\n" +
+	"\x12START_AT_TIMESTAMP\x10\x03*s\n" +
 	"\bGapCause\x12\x19\n" +
 	"\x15GAP_CAUSE_UNSPECIFIED\x10\x00\x12\x1a\n" +
 	"\x16GAP_CAUSE_OUT_OF_RANGE\x10\x01\x12\x16\n" +
-	"\x12GAP_CAUSE_DIVERGED\x10\x02*\x80\x01\n" +
+	"\x12GAP_CAUSE_DIVERGED\x10\x02\x12\x18\n" +
+	"\x14GAP_CAUSE_BEGUN_ANEW\x10\x03*\x80\x01\n" +
 	"\rTopicPresence\x12\x1e\n" +
 	"\x1aTOPIC_PRESENCE_UNSPECIFIED\x10\x00\x12\x18\n" +
 	"\x14TOPIC_PRESENCE_THERE\x10\x01\x12\x1a\n" +

@@ -62,7 +62,7 @@ func TestConversionsLoseNothing(t *testing.T) {
 	trip(t, sdk.Start{Stream: orders, Run: 4, Epoch: epoch, Position: 9, Cursor: []byte("c")}, toStart, fromStart)
 	trip(t, sdk.Start{Stream: orders, KnownAs: people}, toStart, fromStart)
 	trip(t, sdk.Mark{Stream: orders, Run: 4, Next: 9}, toMark, fromMark)
-	for _, c := range []sdk.GapCause{sdk.GapOutOfRange, sdk.GapDiverged} {
+	for _, c := range []sdk.GapCause{sdk.GapOutOfRange, sdk.GapDiverged, sdk.GapBegunAnew} {
 		trip(t, sdk.Gap{Stream: orders, Run: 4, Wanted: 1, Available: 9, Cause: c, Reason: "r"}, toGap, fromGap)
 	}
 	trip(t, sdk.Lag{Stream: orders, Run: 4, End: 9, AtMS: 8}, toLag, fromLag)

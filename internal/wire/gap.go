@@ -12,8 +12,8 @@ func toGap(g sdk.Gap) *twgpb.Gap {
 func fromGap(g *twgpb.Gap) (sdk.Gap, error) {
 	stream, err := fromStream(g.GetStream())
 	out := sdk.Gap{Stream: stream, Run: g.GetRun(), Wanted: g.GetWanted(), Available: g.GetAvailable(), Cause: sdk.GapOutOfRange, Reason: g.GetReason()}
-	if g.GetCause() == twgpb.GapCause_GAP_CAUSE_DIVERGED {
-		out.Cause = sdk.GapDiverged
+	if c := g.GetCause(); c == twgpb.GapCause_GAP_CAUSE_DIVERGED || c == twgpb.GapCause_GAP_CAUSE_BEGUN_ANEW {
+		out.Cause = sdk.GapCause(c)
 	}
 	return out, err
 }
