@@ -147,7 +147,7 @@ func TestResumableSurvivesKills(t *testing.T) {
 	defer func() { <-gone }()
 	defer close(done)
 	h := torment(t, rnd, kills, "socket-source", file)
-	p.get(func() { p.stop = true })
+	p.get(func() { p.stop, p.last = true, p.last+5 }) // these show that the last host is up
 	h.Eventually("all records durable", func() (all bool) {
 		p.get(func() { all = p.first == p.last || p.broken != nil })
 		return all

@@ -3,13 +3,12 @@
 package content
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
-	"strings"
+	"syscall"
 )
 
 var (
@@ -20,6 +19,8 @@ var (
 	ErrCut = errors.New("the compressed content breaks off")
 	// ErrCorrupt: a compressed content cannot be expanded.
 	ErrCorrupt = errors.New("the compressed content is damaged, or is none")
+	// ErrForeign: the file is of a known format that holds no lines.
+	ErrForeign = errors.New("it is not text")
 )
 
 // Reader is an open file. Positions are offsets in the content: of a
@@ -29,68 +30,67 @@ type Reader struct {
 	in     io.Reader
 	expand expander // nil: the file is not compressed
 	at     int64
+	stray  bool
 	failed error // of an expander, which must not be asked again then
-	begin  []byte
+	owns   bool  // Close closes the file
+	// begin and end are how the file began and ended when it was opened.
+	begin []byte
+	end   Witness
 }
 
-// beginning is how many bytes of a file Rewritten looks at.
-const beginning = 4 << 10
-
-// Open opens the file at path. The suffix of name, which may be another one
-// than it has now, says what it is compressed with: .gz, .zst, or nothing.
+// Open opens the file at path. Its first bytes, or else the suffix of name, say
+// what it is compressed with.
 func Open(path, name string) (*Reader, error) {
-	f, err := os.Open(path)
+	f, err := OpenFile(path)
 	if err != nil {
 		return nil, err
 	}
-	r := &Reader{file: f, in: f}
-	if r.begin, err = r.readBeginning(beginning); err != nil {
-		r.Close()
+	return Own(f, name)
+}
+
+// OpenFile opens a file without blocking, even if a pipe has taken its place.
+func OpenFile(path string) (*os.File, error) {
+	return os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0)
+}
+
+// Own reads an open file and sees to closing it.
+func Own(f *os.File, name string) (*Reader, error) {
+	r, err := Borrow(f, name)
+	if err != nil {
+		f.Close()
 		return nil, err
 	}
-	if make := expanders[suffix(name)]; make != nil {
-		r.expand = make()
+	r.owns = true
+	return r, nil
+}
+
+// Borrow reads a file that the caller keeps open. Several readers may share it.
+func Borrow(f *os.File, name string) (*Reader, error) {
+	r := &Reader{file: f, in: from(f, 0)}
+	err := r.remember()
+	if err == nil {
+		r.expand, err = expanderOf(name, r.begin)
+	}
+	if r.expand != nil {
 		r.in = r.expand
 		err = r.rewind()
 	}
 	if err != nil {
-		r.Close()
 		return nil, err
 	}
 	return r, nil
 }
 
-func suffix(name string) string {
-	if i := strings.LastIndexByte(name, '.'); i >= 0 {
-		return name[i:]
-	}
-	return ""
-}
-
-// Compressed reports whether a file of that name is.
-func Compressed(name string) bool { return expanders[suffix(name)] != nil }
-
-func (r *Reader) readBeginning(n int) ([]byte, error) {
-	b := make([]byte, n)
-	n, err := r.file.ReadAt(b, 0)
-	if err == io.EOF {
-		err = nil
-	}
-	return b[:n], err
-}
-
-// Rewritten reports whether the file does not begin any more as it did when it
-// was opened: it was cut, and what is read of it now is something else.
-func (r *Reader) Rewritten() bool {
-	now, err := r.readBeginning(len(r.begin))
-	return err != nil || !bytes.Equal(now, r.begin)
-}
+func from(f *os.File, offset int64) io.Reader { return io.NewSectionReader(f, offset, 1<<62) }
 
 // File is the open file itself, for Stat.
 func (r *Reader) File() *os.File { return r.file }
 
 // Compressed reports whether positions are not those of the file.
 func (r *Reader) Compressed() bool { return r.expand != nil }
+
+// Stray reports whether bytes behind the compressed content were ignored.
+func (r *Reader) Stray() bool { return r.stray }
 
 // Position is where the next Read begins.
 func (r *Reader) Position() int64 { return r.at }
@@ -104,6 +104,9 @@ func (r *Reader) Read(b []byte) (int, error) {
 	n, err := r.in.Read(b)
 	r.at += int64(n)
 	if r.expand != nil {
+		if errors.Is(err, errStray) {
+			r.stray, err = true, io.EOF
+		}
 		err = judge(err)
 		r.failed = err
 	}
@@ -143,20 +146,14 @@ func (r *Reader) seekPlain(position int64) error {
 	if position > info.Size() {
 		return fmt.Errorf("%w: it has %d bytes", ErrShort, info.Size())
 	}
-	if _, err := r.file.Seek(position, io.SeekStart); err != nil {
-		return err
-	}
-	r.at = position
+	r.in, r.at = from(r.file, position), position
 	return nil
 }
 
 // rewind begins a compressed content again.
 func (r *Reader) rewind() error {
-	if _, err := r.file.Seek(0, io.SeekStart); err != nil {
-		return err
-	}
 	r.at, r.failed = 0, nil
-	return r.expand.reset(r.file)
+	return r.expand.reset(from(r.file, 0))
 }
 
 func (r *Reader) discard(ctx context.Context, position int64) error {
@@ -176,10 +173,13 @@ func (r *Reader) discard(ctx context.Context, position int64) error {
 	return nil
 }
 
-// Close closes the file.
+// Close closes the file, unless it was borrowed.
 func (r *Reader) Close() error {
 	if r.expand != nil {
 		r.expand.close()
+	}
+	if !r.owns {
+		return nil
 	}
 	return r.file.Close()
 }

@@ -1,6 +1,9 @@
 package content
 
 import (
+	"bufio"
+	"compress/bzip2"
+	"errors"
 	"io"
 
 	"github.com/klauspost/compress/gzip"
@@ -15,36 +18,70 @@ type expander interface {
 	close()
 }
 
-// expanders are made by a file's suffix.
-var expanders = map[string]func() expander{
-	".gz":  func() expander { return &gzipExpander{} },
-	".zst": func() expander { return &zstdExpander{} },
-}
+// errStray ends a complete content that is followed by something else.
+var errStray = errors.New("stray bytes follow the compressed content")
 
 // gzipExpander reads members one after the other. Their headers are read with
 // the content, so that a file that has none yet is a content without bytes.
 type gzipExpander struct {
-	in  io.Reader
-	gz  *gzip.Reader
-	err error
+	in       *bufio.Reader
+	gz       gzip.Reader
+	members  int
+	inMember bool
 }
 
 func (g *gzipExpander) reset(in io.Reader) error {
-	g.in, g.gz, g.err = in, nil, nil
+	g.in, g.members, g.inMember = bufio.NewReader(in), 0, false
 	return nil
 }
 
-func (g *gzipExpander) Read(b []byte) (int, error) {
-	if g.gz == nil && g.err == nil {
-		g.gz, g.err = gzip.NewReader(g.in)
+func (g *gzipExpander) Read(b []byte) (n int, err error) {
+	for n == 0 && err == nil && len(b) > 0 {
+		if !g.inMember {
+			err = g.nextMember()
+		} else if n, err = g.gz.Read(b); err == io.EOF {
+			g.inMember, err = false, nil
+		}
 	}
-	if g.err != nil {
-		return 0, g.err
+	return n, err
+}
+
+func (g *gzipExpander) nextMember() error {
+	magic, err := g.in.Peek(len(gzipMagic))
+	if len(magic) == 0 {
+		return err
 	}
-	return g.gz.Read(b)
+	if g.members > 0 && string(magic) != gzipMagic[:len(magic)] {
+		return errStray
+	}
+	if err := g.gz.Reset(g.in); err == io.EOF {
+		return io.ErrUnexpectedEOF
+	} else if err != nil {
+		return err
+	}
+	g.gz.Multistream(false)
+	g.members, g.inMember = g.members+1, true
+	return nil
 }
 
 func (g *gzipExpander) close() {}
+
+type bzip2Expander struct{ bz io.Reader }
+
+func (z *bzip2Expander) reset(in io.Reader) error {
+	z.bz = bzip2.NewReader(in)
+	return nil
+}
+
+func (z *bzip2Expander) Read(b []byte) (int, error) {
+	n, err := z.bz.Read(b)
+	if errors.Is(err, bzip2.StructuralError("bad magic value in continuation file")) {
+		err = errStray
+	}
+	return n, err
+}
+
+func (z *bzip2Expander) close() {}
 
 // maxWindow bounds the memory of one zstd stream: that of zstd --long.
 const maxWindow = 128 << 20

@@ -83,7 +83,8 @@ func (t *table) next(ctx context.Context, most int) (streams []sdk.Stream, leavi
 			f := t.waiting[0]
 			t.waiting = t.waiting[1:]
 			if f.gone {
-				delete(t.streams, f.stream)
+				f.state = resting
+				t.forget(f)
 				continue
 			}
 			f.state, f.fresh = announced, true
@@ -101,7 +102,7 @@ func (t *table) next(ctx context.Context, most int) (streams []sdk.Stream, leavi
 // of them is durable. The table is locked.
 func (t *table) leave(needRoom bool) (runs []uint64) {
 	for f := range t.held {
-		idle := f.state == started && f.caught && f.turn == nil && !f.queued && !f.leaving && f.durable >= f.next
+		idle := f.state == started && f.caught && f.turn == nil && !f.queued && !f.leaving && !f.gapped && !f.postponed && f.durable >= f.next
 		if idle && (f.ended || needRoom) {
 			f.leaving = true
 			runs = append(runs, f.run)

@@ -190,7 +190,7 @@ func TestNDJSON(t *testing.T) {
 	dir := t.TempDir()
 	put(t, dir, "a", "\xef\xbb\xbf{\"id\":\"a\"}\n \r\n\n{\"id\": 7, \"x\":1 }\n{\"id\":null}\n{}\nno json\n{\"id\":{\"b\":[1]}}\n")
 	h := newHost(t).open(dir, `,"format":"ndjson","key":"id"`)
-	h.await("a", "\xef\xbb\xbf{\"id\":\"a\"}", `{"id": 7, "x":1 }`, `{"id":null}`, `{}`, `no json`, `{"id":{"b":[1]}}`)
+	h.await("a", `{"id":"a"}`, `{"id": 7, "x":1 }`, `{"id":null}`, `{}`, `no json`, `{"id":{"b":[1]}}`)
 	h.awaitKeys("a", "a", "7", "(null)", "(null)", "(null)", `{"b":[1]}`)
 }
 

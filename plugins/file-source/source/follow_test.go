@@ -91,7 +91,7 @@ func TestReplaced(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
 			path := put(t, dir, "a", "old 1\nold 2\n")
-			h := newHost(t).open(dir, "")
+			h := newHost(t).open(dir, `,"quiet_after":"20ms"`)
 			h.await("a", "old 1", "old 2")
 			replace(t, dir, path)
 			h.awaitAll("a", "old 1", "old 2", "new 1")
@@ -117,7 +117,7 @@ func TestRotated(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer f.Close()
-	h := newHost(t).open(dir, `,"pattern":"*.log"`)
+	h := newHost(t).open(dir, `,"pattern":"*.log","quiet_after":"20ms"`)
 	h.await("a.log", "one")
 	_, _ = f.WriteString("two\n")
 	if err := os.Rename(path, path+".1"); err != nil {
@@ -133,7 +133,7 @@ func TestRotated(t *testing.T) {
 // shows nothing.)
 func TestInodeUsedAgain(t *testing.T) {
 	dir := t.TempDir()
-	h := newHost(t).open(dir, `,"pattern":"*.log*"`)
+	h := newHost(t).open(dir, `,"pattern":"*.log*","quiet_after":"20ms"`)
 	for i := range 20 {
 		old, now := fmt.Sprintf("%d.log.gz", i), fmt.Sprintf("%d.log", i)
 		path := put(t, dir, old, gz(t, "old\n"))
@@ -177,7 +177,7 @@ func TestTakenAway(t *testing.T) {
 	dir := t.TempDir()
 	path := put(t, dir, "a", "one\n")
 	put(t, dir, "b", "stays\n")
-	h := newHost(t).open(dir, "")
+	h := newHost(t).open(dir, `,"quiet_after":"20ms"`)
 	h.await("a", "one")
 	h.await("b", "stays")
 	if err := os.Remove(path); err != nil {
@@ -188,12 +188,13 @@ func TestTakenAway(t *testing.T) {
 	h.awaitAll("a", "one", "one")
 }
 
-// TestTakenAwayUnread says what was not read.
+// TestTakenAwayUnread says what was not read of a file that was not kept open.
 func TestTakenAwayUnread(t *testing.T) {
 	dir := t.TempDir()
 	path := put(t, dir, "a", strings.Repeat("0123456789\n", 100))
 	h := newHost(t)
 	h.credit, h.limits.FrameRecords = 1, 10
+	h.tune = func(s *Source) { s.mostPins = 0 }
 	h.open(dir, "")
 	h.until("first frame", func() bool { return h.credit < 0 })
 	h.mu.Lock()
@@ -209,20 +210,6 @@ func TestTakenAwayUnread(t *testing.T) {
 	h.mu.Unlock()
 	h.until("end of the stream", func() bool { return len(h.runs) == 0 })
 	h.until("what the open file held", func() bool { return len(h.texts("a")) == 100 })
-}
-
-// TestCutWithTheSameBeginning cannot be told from the file before: that is a
-// gap, and nothing is skipped.
-func TestCutWithTheSameBeginning(t *testing.T) {
-	dir := t.TempDir()
-	put(t, dir, "a", "begin\nlong line of the old file\n")
-	h := newHost(t).open(dir, "")
-	h.await("a", "begin", "long line of the old file")
-	put(t, dir, "a", "begin\nnew\n")
-	h.until("gap", func() bool { return len(h.gaps) > 0 })
-	if g := h.gaps[0]; g.Cause != sdk.GapOutOfRange || g.Wanted != 32 || !strings.Contains(g.Reason, filepath.Join(dir, "a")) {
-		t.Errorf("gap %+v", g)
-	}
 }
 
 // TestRewrittenWhileItIsRead: what is read of the new content is not taken for

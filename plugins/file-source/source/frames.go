@@ -31,8 +31,16 @@ type frames struct {
 // begin takes a turn's records from now on.
 func (w *frames) begin(tn *turn) {
 	w.tn, w.in = tn, nil
-	w.span = sdk.Span{Stream: tn.file.stream, Run: tn.run, From: tn.from, Next: tn.from}
+	w.span = sdk.Span{Stream: tn.name, Run: tn.run, From: tn.from, Next: tn.from}
 	w.clear()
+}
+
+// close closes what the records came from.
+func (w *frames) close() {
+	if w.in != nil {
+		w.in.Close()
+		w.in = nil
+	}
 }
 
 func (w *frames) clear() {
@@ -52,6 +60,9 @@ func (w *frames) add(ctx context.Context, rec *frame.Record, n int) error {
 	size := len(rec.Key) + len(rec.Value)
 	for _, h := range rec.Headers {
 		size += len(h.Name) + len(h.Value)
+	}
+	if size > w.r.limits.MaxRecordBytes {
+		return w.tooLong()
 	}
 	rows := w.builder.NumRecords()
 	if rows > 0 && (rows >= w.r.limits.FrameRecords || w.bytes+size+rowOverhead > w.r.limits.FrameBytes) {
@@ -78,14 +89,16 @@ func (w *frames) flush(ctx context.Context) error {
 	if _, err := w.r.events.WaitCredit(ctx); err != nil {
 		return err
 	}
-	if w.in != nil && w.in.Rewritten() {
-		return errReplaced // while it was read: this may be of the new content
+	witness, err := w.witness()
+	if err != nil {
+		return err
 	}
 	b, err := w.encode()
 	if err != nil {
 		return err
 	}
-	if !w.r.table.delivered(w.tn, w.span.Next) {
+	b.Cursors = []sdk.Cursor{{Stream: w.span.Stream, Position: w.span.Next, Token: witness.Token()}}
+	if !w.r.table.delivered(w.tn, w.span.Next, witness) {
 		b.Release()
 		return errRunOver
 	}
@@ -93,6 +106,25 @@ func (w *frames) flush(ctx context.Context) error {
 	w.span = sdk.Span{Stream: w.span.Stream, Run: w.span.Run, From: w.span.Next, Next: w.span.Next}
 	w.clear()
 	return w.r.events.Batch(ctx, b)
+}
+
+// witness stands for all that was taken, unless the file was cut meanwhile: then
+// some of that may be of the new content.
+func (w *frames) witness() (content.Witness, error) {
+	witness, err := w.in.Witness(w.span.Next)
+	if err != nil {
+		return witness, notReadable(w.tn.path, w.span.From, err)
+	}
+	if w.in.Rewritten() {
+		return witness, errReplaced
+	}
+	return witness, nil
+}
+
+// tooLong is the error for the next record.
+func (w *frames) tooLong() error {
+	return sdk.Errorf(sdk.KindFatal, "read "+w.tn.path, "at position %d: %w = %d. "+
+		"Nothing at or after it was delivered. Raise max_record_bytes, or repair the file under another name", w.next(), errTooLong, w.r.limits.MaxRecordBytes)
 }
 
 // encode makes a batch with memory of its own.

@@ -2,6 +2,7 @@ package source
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -38,27 +39,32 @@ type host struct {
 	mostHeld int
 	// readDir is how the source lists directories; nil: as always.
 	readDir readDir
-	ends    map[sdk.Stream]int64
-	ended   map[sdk.Stream]bool
-	gaps    []sdk.Gap
-	topics  []sdk.Topic
-	failed  error
-	log     bytes.Buffer
+	// tune changes the source before it is opened.
+	tune func(*Source)
+	// names are those of the streams that were cut.
+	names  map[sdk.Stream]sdk.Stream
+	ends   map[sdk.Stream]int64
+	ended  map[sdk.Stream]bool
+	gaps   []sdk.Gap
+	topics []sdk.Topic
+	failed error
+	log    bytes.Buffer
 }
 
 type hostRun struct {
-	stream sdk.Stream
-	next   int64
+	assigned, stream sdk.Stream
+	next             int64
 }
 
 // kept is what the sink has of a stream.
 type kept struct {
-	rows []frame.Record
-	next int64
+	rows   []frame.Record
+	cursor []byte
+	next   int64
 }
 
 func newHost(t testing.TB) *host {
-	return &host{t: t, limits: sdk.DefaultLimits, credit: 1 << 40, changed: make(chan struct{}), store: map[sdk.Stream]*kept{}}
+	return &host{t: t, limits: sdk.DefaultLimits, credit: 1 << 40, changed: make(chan struct{}), store: map[sdk.Stream]*kept{}, names: map[sdk.Stream]sdk.Stream{}}
 }
 
 // open opens a source; the settings are JSON without cluster and path.
@@ -67,6 +73,9 @@ func (h *host) open(dir, settings string) *host {
 	src := New(slog.New(slog.NewTextHandler(lockedWriter{h}, nil)))
 	if h.mostHeld > 0 {
 		src.mostHeld = h.mostHeld
+	}
+	if h.tune != nil {
+		h.tune(src)
 	}
 	if h.readDir != nil {
 		src.readDir = h.readDir
@@ -209,6 +218,9 @@ func (h *host) Batch(_ context.Context, b *sdk.Batch) error {
 	}
 	r.next = s.Next
 	h.keep(h.store[s.Stream], s, b.Frame)
+	for _, c := range b.Cursors {
+		h.store[c.Stream].cursor = c.Token
+	}
 	if !h.holding {
 		h.commit(h.reader, sdk.Mark{Stream: s.Stream, Run: s.Run, Next: s.Next})
 	}
@@ -271,19 +283,20 @@ func (h *host) Assigned(_ context.Context, as []sdk.Assignment) error {
 	return nil
 }
 
-func (h *host) begin(s sdk.Stream) sdk.Start {
+func (h *host) begin(assigned sdk.Stream) sdk.Start {
+	s := cmp.Or(h.names[assigned], assigned)
 	h.lastRun++
 	if h.store[s] == nil {
 		h.store[s] = &kept{}
 	}
 	for id, r := range h.runs {
-		if r.stream == s {
+		if r.assigned == assigned {
 			delete(h.runs, id)
 		}
 	}
 	at := h.store[s].next
-	h.runs[h.lastRun] = &hostRun{stream: s, next: at}
-	return sdk.Start{Stream: s, Run: h.lastRun, Position: at}
+	h.runs[h.lastRun] = &hostRun{assigned: assigned, stream: s, next: at}
+	return sdk.Start{Stream: assigned, KnownAs: h.names[assigned], Run: h.lastRun, Position: at, Cursor: h.store[s].cursor}
 }
 
 // Revoking implements sdk.Events.
@@ -309,6 +322,12 @@ func (h *host) Gap(g sdk.Gap) {
 	defer h.mu.Unlock()
 	defer h.notify()
 	h.gaps = append(h.gaps, g)
+	if r := h.runs[g.Run]; r != nil && g.Cause == sdk.GapBegunAnew {
+		g.Stream.Incarnation += "~"
+		h.names[r.assigned] = g.Stream
+		reader, start := h.reader, h.begin(r.assigned)
+		go func() { _ = reader.Start(context.Background(), []sdk.Start{start}) }() // it may be closed by now
+	}
 }
 
 // Lag implements sdk.Events.

@@ -16,14 +16,16 @@ const maxHead = 4 << 10
 
 // seen is what the file system says about a file without reading it.
 type seen struct {
-	inode uint64
-	size  int64
-	mtime time.Time
+	device, inode uint64
+	// access changes with chmod and chown, which can make a file readable.
+	access [3]uint32
+	size   int64
+	mtime  time.Time
 }
 
 // sameAs reports whether nothing has changed.
 func (s seen) sameAs(o seen) bool {
-	return s.inode == o.inode && s.size == o.size && s.mtime.Equal(o.mtime)
+	return s.inode == o.inode && s.size == o.size && s.access == o.access && s.mtime.Equal(o.mtime)
 }
 
 // incarnationOf says which file this is: the same after a restart of anything
@@ -46,8 +48,12 @@ func incarnationOf(in *content.Reader, lines int, complete bool) (string, error)
 	if err != nil {
 		return "", err
 	}
+	return fmt.Sprintf("%x-%x-%s", inode, born, hashOf(head)), nil
+}
+
+func hashOf(head []byte) string {
 	sum := sha256.Sum256(head)
-	return fmt.Sprintf("%x-%x-%x", inode, born, sum[:8]), nil
+	return fmt.Sprintf("%x", sum[:8])
 }
 
 // readHead returns the first lines, or maxHead bytes of them. whole is false

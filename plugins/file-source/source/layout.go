@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"unicode/utf8"
 
+	"github.com/twg-io/twg/plugins/file-source/charset"
 	"github.com/twg-io/twg/plugins/file-source/split"
 	"github.com/twg-io/twg/sdk/frame"
 )
@@ -16,11 +17,13 @@ import (
 // one file after the other.
 type layout struct {
 	set     *Settings
-	split   split.Splitter
+	format  split.Splitter
 	csv     split.CSV
 	pointer pointer // to the key, of ndjson
 
 	// Of the file that is being read.
+	charset charset.Charset
+	split   split.Splitter // format, in the charset
 	columns []string
 	headers []frame.Header // the header columns, of csv
 	key     int            // its column; -1: none
@@ -29,11 +32,11 @@ type layout struct {
 }
 
 func newLayout(set *Settings) *layout {
-	l := &layout{set: set, key: -1, split: split.Lines{SkipBlank: set.Format == "ndjson"}}
+	l := &layout{set: set, key: -1, format: split.Lines{SkipBlank: set.Format == "ndjson"}}
 	switch {
 	case set.Format == "csv":
 		l.csv = split.CSV{Delimiter: set.Delimiter[0]}
-		l.split = l.csv
+		l.format = l.csv
 		if n, err := strconv.Atoi(set.Key); err == nil && !set.Header {
 			l.key = n - 1
 		}
@@ -42,6 +45,9 @@ func newLayout(set *Settings) *layout {
 	}
 	return l
 }
+
+// use sets the charset of the file that is read next.
+func (l *layout) use(c charset.Charset) { l.charset, l.split = c, c.Splitter(l.format) }
 
 // hasHeader: files begin with the names of their columns.
 func (l *layout) hasHeader() bool { return l.set.Format == "csv" && l.set.Header }
@@ -110,7 +116,7 @@ func (l *layout) record(r split.Record) (frame.Record, error) {
 // there are left out.
 func (l *layout) object(rec *frame.Record) error {
 	if !utf8.Valid(rec.Value) {
-		return fmt.Errorf("the record is not UTF-8, which csv_as = json needs")
+		return fmt.Errorf(`the record is not UTF-8, which csv_as = json needs; say how the file is written, like encoding = "windows-1252"`)
 	}
 	l.text.Reset()
 	between := byte('{')

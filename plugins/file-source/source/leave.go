@@ -32,7 +32,7 @@ func notReadable(path string, position int64, err error) error {
 		return err
 	case errors.Is(err, fs.ErrNotExist), errors.Is(err, content.ErrShort), errors.Is(err, context.Canceled):
 		return err
-	case errors.Is(err, content.ErrCut), errors.Is(err, content.ErrCorrupt), errors.Is(err, fs.ErrPermission):
+	case errors.Is(err, content.ErrCut), errors.Is(err, content.ErrCorrupt), errors.Is(err, content.ErrForeign), errors.Is(err, fs.ErrPermission):
 		return &damage{path: path, position: position, err: err}
 	}
 	return sdk.Errorf(sdk.KindRetryable, "read "+path, "at position %d: %w", position, err)
@@ -74,7 +74,7 @@ func (p *pass) stray(ctx context.Context, tn *turn) error {
 		p.log.Warn("a file was taken away or replaced before it was read to its end", "file", tn.path, "position", tn.from)
 		return p.end(ctx, tn)
 	}
-	p.table.strayed(tn.file)
+	p.table.strayed(tn)
 	select {
 	case p.lookAgain <- struct{}{}:
 	default:
@@ -92,15 +92,23 @@ func (p *pass) end(ctx context.Context, tn *turn) error {
 	}
 	p.lag(tn, p.out.next())
 	p.events.Ended([]uint64{tn.run})
-	p.table.ended(tn.file)
+	if p.set.Follow { // else the host keeps it: without any stream it would wait for one
+		p.table.ended(tn.file)
+	}
 	return nil
 }
 
 func (r *reader) lag(tn *turn, end int64) {
-	r.events.Lag([]sdk.Lag{{Stream: tn.file.stream, Run: tn.run, End: end, AtMS: time.Now().UnixMilli()}})
+	r.events.Lag([]sdk.Lag{{Stream: tn.name, Run: tn.run, End: end, AtMS: time.Now().UnixMilli()}})
 }
 
-func (r *reader) gap(tn *turn, cause error) {
-	r.events.Gap(sdk.Gap{Stream: tn.file.stream, Run: tn.run, Wanted: tn.from, Cause: sdk.GapOutOfRange, Reason: fmt.Sprintf(
-		"file %s: %v; it was cut and begins with the same line as before, so it is not told from the old one. If all of it is new, put a copy in its place by renaming it: that is another file", tn.path, cause)})
+// settle has the host make durable what was read of a file that halts the
+// pipeline: it drops what is in flight when its source fails.
+func (r *reader) settle(ctx context.Context, tn *turn, cause error) {
+	if f := r.table.snapshot(tn.file); sdk.KindOf(cause) != sdk.KindFatal || f.durable >= f.next {
+		return
+	}
+	// Without the stream the host might think that it has caught up.
+	r.events.Topics([]sdk.Topic{{Name: tn.name.Topic, Presence: sdk.TopicPending, Reason: "it cannot be read to its end"}})
+	_ = r.events.Revoking(ctx, []uint64{tn.run}, time.Now().Add(giveUpTime)) // the cause is what matters
 }

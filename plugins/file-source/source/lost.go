@@ -32,11 +32,13 @@ func (t *table) recheck(now time.Time, quiet time.Duration) {
 	})
 }
 
-// strayed notes that a file was not found at its path.
-func (t *table) strayed(f *file) {
+// strayed notes that a turn did not find its file, unless the scanner has found
+// out where it is meanwhile.
+func (t *table) strayed(tn *turn) {
 	t.locked(func() {
-		f.strayed = true
-		if f.last {
+		f := tn.file
+		f.strayed = f.pin == tn.pin
+		if f.strayed && f.last && f.pin == nil {
 			t.lost = append(t.lost, f)
 		}
 	})
@@ -48,11 +50,11 @@ func (t *table) takeLost() (lost []*file) {
 	return lost
 }
 
-// recognized notes that a file of that size is still the one that it was.
-func (t *table) recognized(f *file, size int64) {
+// recognized notes that a file that looks so is still the one that it was.
+func (t *table) recognized(f *file, now seen) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	f.known = size
+	f.known = now
 }
 
 // rewritten says that the file at its path was begun anew: the size that was seen
@@ -60,7 +62,7 @@ func (t *table) recognized(f *file, size int64) {
 func (t *table) rewritten(f *file) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	f.seen.size = f.known
+	f.seen.size = f.known.size
 }
 
 // isStray reports that.
@@ -74,7 +76,7 @@ func (t *table) isStray(f *file) bool {
 func (t *table) isGone(f *file) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return f.gone
+	return f.gone || f.ended
 }
 
 // elsewhere says that a file has left its name and lies at path; what is new
@@ -84,7 +86,7 @@ func (t *table) elsewhere(f *file, path string, s seen) {
 		grown := f.seen.size != s.size
 		f.path, f.seen, f.strayed, f.last = path, s, false, true
 		if f.state == resting && !grown {
-			delete(t.streams, f.stream)
+			t.forget(f)
 			return
 		}
 		t.offer(f)
@@ -98,7 +100,7 @@ func (t *table) lose(f *file) (next int64) {
 		f.gone = true
 		next = f.next
 		if f.state == resting {
-			delete(t.streams, f.stream)
+			t.forget(f)
 			return
 		}
 		t.offer(f)
@@ -106,5 +108,13 @@ func (t *table) lose(f *file) (next int64) {
 	return next
 }
 
-// ended says that the host was told that a stream ends.
-func (t *table) ended(f *file) { t.locked(func() { f.gone, f.ended = true, true }) }
+// ended says that the host was told that a stream ends. A file that has come back
+// since then goes on.
+func (t *table) ended(f *file) { t.locked(func() { f.ended = f.gone || f.last }) }
+
+// forget drops a file that the host does not carry. The table is locked.
+func (t *table) forget(f *file) {
+	if t.streams[f.stream] == f {
+		delete(t.streams, f.stream)
+	}
+}

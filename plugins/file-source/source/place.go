@@ -16,8 +16,15 @@ func (s *scanner) identify(name string, p *place) error {
 	p.tries++
 	path := s.root.join(name)
 	incarnation, err := s.incarnation(path, name, p)
-	switch {
+	if err != nil {
+		err = notReadable(path, 0, err)
+	}
+	switch err = s.bear(p, err); {
+	case errors.Is(err, errLater):
+		p.tries, s.unfinished = 0, true
+		return nil
 	case errors.Is(err, fs.ErrNotExist):
+		p.tries = 0
 		return nil
 	case err == nil && incarnation == "":
 		if p.held > 0 {
@@ -26,17 +33,26 @@ func (s *scanner) identify(name string, p *place) error {
 		return nil
 	case err != nil:
 		p.tries = maxTries
-		return s.badPlace(path, notReadable(path, 0, err))
+		return s.badPlace(path, err)
 	}
 	id := s.stream(name, incarnation)
 	if f := s.table.of(id); f != nil {
 		s.moved(path, p, f)
 		return nil
 	}
-	p.file = &file{stream: id, as: name, path: path, seen: p.seen, since: p.since, known: p.seen.size}
+	s.warnOfRepeats(name)
+	s.add(p, id, nil)
+	return nil
+}
+
+// add makes the file of a place a new stream.
+func (s *scanner) add(p *place, id sdk.Stream, pin *os.File) {
+	p.file = &file{
+		stream: id, as: p.name, path: s.root.join(p.name), seen: p.seen, since: p.since,
+		known: seen{inode: p.seen.inode, size: p.seen.size}, pin: pin, cut: p.cut == id,
+	}
 	s.takeBack()
 	s.table.add(p.file)
-	return nil
 }
 
 // maxTries: once when it looks new, once when nobody is taken to write to it
@@ -48,7 +64,15 @@ func (s *scanner) incarnation(path, name string, p *place) (string, error) {
 	if !utf8.ValidString(name) {
 		return "", &damage{path: path, err: errors.New("its name is not UTF-8")}
 	}
-	in, err := content.Open(path, name)
+	f, err := s.openFile(path)
+	if err != nil {
+		return "", err
+	}
+	defer s.pins.pin(p, f)
+	if info, err := f.Stat(); err == nil && s.set.Follow && seenAs(info).inode != p.seen.inode {
+		return "", fs.ErrNotExist // it was replaced just now: the next look sees that
+	}
+	in, err := content.Borrow(f, name)
 	if err != nil {
 		return "", err
 	}
@@ -114,6 +138,11 @@ func (s *scanner) seek(name string, f *file) {
 		s.log.Info("a file was renamed; it is read to its end", "file", name, "now", path)
 		return
 	}
+	s.lose(name, f)
+}
+
+// lose gives a file up, and says what was not read of it.
+func (s *scanner) lose(name string, f *file) {
 	next := s.table.lose(f)
 	if left := f.seen.size - next; left > 0 && !content.Compressed(f.as) {
 		s.log.Warn("a file was taken away, replaced or cut before it was read to its end", "file", name, "position", next, "bytes_not_read", left)
@@ -124,12 +153,12 @@ func (s *scanner) seek(name string, f *file) {
 
 // find looks for a file under another name in its directory.
 func (s *scanner) find(f *file) (path string, now seen, ok bool) {
-	dir := filepath.Dir(f.path)
+	dir := filepath.Dir(behindLink(f.path))
 	if s.inodes[dir] == nil {
 		s.inodes[dir] = inodesOf(dir)
 	}
 	path, ok = s.inodes[dir][f.seen.inode]
-	if !ok || path == f.path {
+	if !ok || path == behindLink(f.path) {
 		return "", seen{}, false
 	}
 	info, err := os.Lstat(path)
@@ -145,7 +174,7 @@ func (s *scanner) find(f *file) (path string, now seen, ok bool) {
 func (s *scanner) holds(path string, f *file) bool {
 	in, err := content.Open(path, f.as)
 	if err != nil {
-		return !errors.Is(err, fs.ErrNotExist) // who reads it says what is wrong
+		return !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, content.ErrForeign) // who reads it says what is wrong
 	}
 	defer in.Close()
 	incarnation, err := incarnationOf(in, s.layout.headLines(), true)

@@ -3,6 +3,7 @@ package source
 import (
 	"context"
 	"log/slog"
+	"os"
 	"sync"
 
 	"github.com/twg-io/twg/sdk"
@@ -20,6 +21,8 @@ type reader struct {
 	buffers buffers
 	// mostHeld is maxHeld, but for tests.
 	mostHeld int
+	openFile func(path string) (*os.File, error)
+	troubles troubles
 
 	lookAgain chan struct{} // one slot: do not wait for the next look
 
@@ -28,13 +31,14 @@ type reader struct {
 	closing sync.Once
 }
 
-func open(set *Settings, log *slog.Logger, ev sdk.Events, root root, mostHeld int) *reader {
+func (s *Source) open(set *Settings, log *slog.Logger, ev sdk.Events) *reader {
 	ctx, cancel := context.WithCancel(context.Background())
 	r := &reader{
-		set: set, log: log, events: ev, limits: ev.Limits(), table: newTable(), root: root, mostHeld: mostHeld,
+		set: set, log: log, events: ev, limits: ev.Limits(), table: newTable(), root: newRoot(set, s.readDir),
+		mostHeld: s.mostHeld, openFile: s.openFile,
 		lookAgain: make(chan struct{}, 1), cancel: cancel,
 	}
-	r.wg.Go(func() { r.scan(ctx) })
+	r.wg.Go(func() { r.scan(ctx, s.mostPins) })
 	r.wg.Go(func() { r.announce(ctx) })
 	for range set.Readers {
 		r.wg.Go(func() { r.serve(ctx) })
@@ -81,6 +85,8 @@ func (r *reader) Close(context.Context) error {
 	r.closing.Do(func() {
 		r.cancel()
 		r.wg.Wait()
+		sdk.DoneWaiting(waitTrouble)
+		sdk.DoneWaiting(waitFiles)
 	})
 	return nil
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/twg-io/twg/plugins/file-source/content"
 	"github.com/twg-io/twg/plugins/file-source/split"
-	"github.com/twg-io/twg/sdk"
 )
 
 // records takes records up to the goal, or the content's end; more: it has
@@ -59,12 +58,9 @@ func (p *pass) more(ctx context.Context) error {
 	case err == nil || err == io.EOF:
 		return err
 	case errors.Is(err, errTooLong):
-		return sdk.Errorf(sdk.KindFatal, "read "+p.out.tn.path, "at position %d: the record is longer than max_record_bytes = %d. "+
-			"Nothing at or after it was delivered. Raise max_record_bytes, or repair the file under another name", p.out.next(), p.limits.MaxRecordBytes)
-	case errors.Is(err, content.ErrCut), errors.Is(err, content.ErrCorrupt):
-		return p.damage(err)
+		return p.out.tooLong()
 	default:
-		return sdk.Errorf(sdk.KindRetryable, "read "+p.out.tn.path, "at position %d: %w", p.out.next(), err)
+		return notReadable(p.out.tn.path, p.out.next(), err)
 	}
 }
 
@@ -85,7 +81,7 @@ func (p *pass) rest(ctx context.Context) error {
 // not the beginning of one.
 func (p *pass) restCounts() bool {
 	tn, waits := p.out.tn, p.waitsForEnd(p.in)
-	if !waits && p.quiet(tn.since) {
+	if tn.final || !waits && p.quiet(tn.since) {
 		return true
 	}
 	if !waits {

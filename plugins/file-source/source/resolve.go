@@ -34,23 +34,29 @@ func (r *reader) resolve(ctx context.Context, q sdk.Query) (int64, error) {
 	case q.At != sdk.StartLatest:
 		return 0, sdk.Errorf(sdk.KindFatal, "resolve "+q.At.String(), "the records of files have no time: begin at the earliest or the latest")
 	}
-	path, as := r.table.where(f)
-	end, err := newPass(r).endOf(ctx, path, as)
+	tn := turnOf(new(r.table.snapshot(f)))
+	end, err := newPass(r).endOf(ctx, tn)
 	if err != nil {
-		return 0, fmt.Errorf("resolve the end of %s: %w", path, err)
+		return 0, fmt.Errorf("resolve the end of %s: %w", tn.path, err)
 	}
 	return end, nil
 }
 
 // endOf is where a file's last whole record ends.
-func (p *pass) endOf(ctx context.Context, path, as string) (int64, error) {
-	in, err := content.Open(path, as)
+func (p *pass) endOf(ctx context.Context, tn *turn) (int64, error) {
+	in, err := p.content(tn)
 	if err != nil {
 		return 0, err
 	}
 	defer in.Close()
+	end, err := p.textStart(ctx, in, tn)
+	if err == nil {
+		err = in.SeekTo(ctx, end)
+	}
+	if err != nil {
+		return 0, err
+	}
 	p.reset(in, sdk.MaxPosition)
-	var end int64
 	for ctx.Err() == nil {
 		if rec, ok := p.layout.split.Next(p.bytes()); ok {
 			p.take(rec.Len)

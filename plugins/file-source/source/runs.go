@@ -1,9 +1,11 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
+	"github.com/twg-io/twg/plugins/file-source/content"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -47,6 +49,14 @@ func (t *table) begin(s sdk.Start) {
 		return // it was given up just now
 	}
 	f.state, f.run, f.next, f.durable, f.caught = started, s.Run, s.Position, s.Position, false
+	f.gapped, f.ended, f.witness = false, false, content.ParseWitness(s.Cursor)
+	if s.Position == 0 { // a cursor would be that of the content before a cut
+		f.cut, f.witness = false, content.Witness{}
+	}
+	delete(t.renamed, f.name)
+	if f.name = s.Name(); f.name != f.stream {
+		t.renamed[f.name] = f
+	}
 	t.started(f)
 	t.behind++
 	t.offer(f)
@@ -103,11 +113,12 @@ func (t *table) drop(ctx context.Context, runs []uint64) error {
 // locked.
 func (t *table) release(f *file) {
 	delete(t.held, f)
+	delete(t.renamed, f.name)
 	t.started(f)
 	f.state, f.leaving = resting, false
 	switch {
-	case f.gone:
-		delete(t.streams, f.stream)
+	case f.gone, f.ended:
+		t.forget(f)
 	case f.dirty:
 		t.wait(f)
 	}
@@ -128,7 +139,7 @@ func waitFor(ctx context.Context, turns []*turn) error {
 // the positions.
 func (t *table) commit(m sdk.Mark) (err error) {
 	t.locked(func() {
-		switch f := t.streams[m.Stream]; {
+		switch f := cmp.Or(t.renamed[m.Stream], t.streams[m.Stream]); {
 		case f == nil || f.state != announced && f.state != started:
 			err = sdk.Errorf(sdk.KindFenced, "commit "+m.Stream.String(), "the stream is not assigned")
 		case f.state == started && f.run == m.Run:

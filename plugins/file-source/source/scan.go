@@ -2,8 +2,9 @@ package source
 
 import (
 	"context"
-	"maps"
-	"path"
+	"errors"
+	"io/fs"
+	"os"
 	"time"
 
 	"github.com/twg-io/twg/sdk"
@@ -24,39 +25,62 @@ type scanner struct {
 	shut map[string]int
 	// toldNothing is since when the host takes it that there is nothing to read.
 	toldNothing time.Time
+	// odd are the names that match and are no files, like shut. oddity is what is
+	// wrong with one of them.
+	odd    map[string]int
+	oddity error
+	pins   pins
+	// unfinished: this look has met a passing error. settled: there was one that
+	// has not.
+	unfinished, settled bool
 }
 
 // place is a name with a file at it.
 type place struct {
+	name  string
 	seen  seen
 	since time.Time // when it was first seen so
 	// file is nil as long as it is not known which file lies there; tries counts
 	// how often it was tried to find out, since it has changed.
-	file  *file
-	tries int
-	held  int64 // how long its last line is, if it keeps the file from being known
-	look  int   // the last one that saw it
+	file   *file
+	tries  int
+	held   int64      // how long its last line is, if it keeps the file from being known
+	look   int        // the last one that saw it
+	pin    *os.File   // nil: the file is not kept open
+	cut    sdk.Stream // of the content that was seen to be cut here
+	warned bool       // that the pattern matches its rotations
 }
 
 // scan looks for files until ctx ends; once, if what is added does not count.
-func (r *reader) scan(ctx context.Context) {
-	s := &scanner{reader: r, layout: newLayout(r.set), places: map[string]*place{}, shut: map[string]int{}}
+func (r *reader) scan(ctx context.Context, mostPins int) {
+	s := &scanner{reader: r, layout: newLayout(r.set), places: map[string]*place{}, shut: map[string]int{}, odd: map[string]int{}}
+	if r.set.Follow {
+		s.pins = pins{most: mostPins, inPlace: map[*place]struct{}{}}
+	}
+	defer s.pins.close()
+	if err := s.keepLooking(ctx); err != nil {
+		r.fail(ctx, err)
+	}
+	<-ctx.Done() // readers may still use the pins
+}
+
+func (s *scanner) keepLooking(ctx context.Context) error {
 	for {
 		began := time.Now()
 		if err := s.once(ctx); err != nil {
-			r.fail(ctx, err)
-			return
+			return err
 		}
-		r.table.looked()
-		if !r.set.Follow {
-			return
-		}
-		pause := pauseAfter(time.Since(began), r.set.PollInterval)
-		if !s.toldNothing.IsZero() {
+		pause := pauseAfter(time.Since(began), s.set.PollInterval)
+		switch {
+		case s.unfinished:
+			pause = min(pause, pauseAfter(time.Since(began), retryPause))
+		case !s.set.Follow:
+			return nil
+		case !s.toldNothing.IsZero():
 			pause = min(pause, endsWithin) // it is to be taken back
 		}
-		if !r.pause(ctx, pause) {
-			return
+		if !s.pause(ctx, pause) {
+			return nil
 		}
 	}
 }
@@ -83,14 +107,11 @@ func (r *reader) pause(ctx context.Context, d time.Duration) bool {
 func (s *scanner) once(ctx context.Context) error {
 	s.look++
 	s.inodes = map[string]map[uint64]string{}
-	s.count = 0
-	if err := s.root.walk(ctx, s); err != nil {
+	s.count, s.unfinished, s.oddity = 0, false, nil
+	if err := s.list(ctx); err != nil {
 		return err
 	}
-	if s.count == 0 && !s.set.Follow {
-		return sdk.Errorf(sdk.KindFatal, "list files of "+s.set.Path, "none matches %q, and with follow = false none is waited for", s.set.Pattern)
-	}
-	s.forget()
+	s.followDeparted()
 	s.inodes = map[string]map[uint64]string{} // they were lost after what was seen
 	for _, f := range s.table.takeLost() {
 		if s.table.isStray(f) { // a place may have found it since
@@ -98,7 +119,31 @@ func (s *scanner) once(ctx context.Context) error {
 		}
 	}
 	s.table.recheck(time.Now(), s.set.QuietAfter)
-	s.tellNothing()
+	if s.unfinished {
+		return nil
+	}
+	if !s.settled {
+		s.settled = true
+		s.resumeRotated()
+	}
+	if err := s.explainNothing(); err != nil {
+		return err
+	}
+	s.table.looked()
+	return nil
+}
+
+// list walks the directory. One that has gone after the start is an empty one, so
+// that the files that it held are read to their end.
+func (s *scanner) list(ctx context.Context) error {
+	switch err := s.bear(s, s.root.walk(ctx, s)); {
+	case errors.Is(err, errLater):
+		s.unfinished = true
+	case err == nil, s.settled && errors.Is(err, fs.ErrNotExist):
+		s.forget()
+	default:
+		return err
+	}
 	return nil
 }
 
@@ -116,60 +161,4 @@ func (s *scanner) closed(name string, err error) {
 		s.log.Error("a directory may not be read; what is below it is left out until it may", "directory", s.root.join(name), "error", err)
 	}
 	s.shut[name] = s.look
-}
-
-// see takes one file that was found.
-func (s *scanner) see(name string, now seen) error {
-	p := s.places[name]
-	if p == nil {
-		p = &place{}
-		s.places[name] = p
-	}
-	p.look = s.look
-	same := p.seen.sameAs(now)
-	if !same {
-		p.since, p.tries = time.Now(), 0
-	}
-	sameFile := p.seen.inode == now.inode
-	p.seen = now
-	switch {
-	case p.file == nil && (p.tries == 0 || p.tries < maxTries && s.quiet(p.since)):
-		return s.identify(name, p)
-	case p.file == nil:
-	case !sameFile || s.table.isStray(p.file):
-		if sameFile {
-			s.table.rewritten(p.file)
-		}
-		s.left(name, p.file)
-		p.file = nil
-		return s.identify(name, p)
-	case !same:
-		s.table.changedAt(p.file, s.root.join(name), now)
-	}
-	return nil
-}
-
-// forget takes away the places where no file was seen any more. What lies in a
-// directory that may not be read is not known to have gone.
-func (s *scanner) forget() {
-	maps.DeleteFunc(s.shut, func(_ string, look int) bool { return look != s.look })
-	for name, p := range s.places {
-		if p.look == s.look || s.isShut(path.Dir(name)) {
-			continue
-		}
-		delete(s.places, name)
-		if p.file != nil {
-			s.left(name, p.file)
-		}
-	}
-}
-
-// isShut reports whether a directory, or one above it, may not be read.
-func (s *scanner) isShut(dir string) bool {
-	for ; dir != "."; dir = path.Dir(dir) {
-		if _, shut := s.shut[dir]; shut {
-			return true
-		}
-	}
-	return false
 }

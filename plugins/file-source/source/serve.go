@@ -1,13 +1,13 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"io"
 	"io/fs"
+	"syscall"
 
 	"github.com/twg-io/twg/plugins/file-source/content"
-	"github.com/twg-io/twg/plugins/file-source/split"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -34,6 +34,7 @@ func (r *reader) serve(ctx context.Context) {
 		over := turnCtx.Err() != nil || errors.Is(err, errRunOver)
 		r.table.endTurn(tn, more && err == nil)
 		if err != nil && !over {
+			r.settle(ctx, tn, err)
 			r.fail(ctx, err)
 			return
 		}
@@ -56,68 +57,83 @@ func newPass(r *reader) *pass {
 // known to hold more.
 func (p *pass) turn(ctx context.Context, tn *turn) (more bool, err error) {
 	p.out.begin(tn)
+	defer p.out.close()
 	if tn.gone {
+		p.troubles.over(tn.file)
 		return false, p.end(ctx, tn)
 	}
 	more, err = p.read(ctx, tn)
-	var bad *damage
+	if tn.pin != nil && errors.Is(err, syscall.ESTALE) {
+		err = fs.ErrNotExist // a file server does not keep what others have deleted
+	}
+	if err = p.bear(tn.file, err); errors.Is(err, errLater) {
+		p.table.offerLater(tn)
+		return false, nil
+	}
+	if bad, ok := errors.AsType[*damage](err); ok {
+		err = p.damaged(ctx, tn, bad)
+	} else if errors.Is(err, errTooLong) {
+		err = cmp.Or(p.out.flush(ctx), err)
+	}
 	switch {
 	case errors.Is(err, fs.ErrNotExist), errors.Is(err, errReplaced):
+		p.readCopy(ctx, tn)
 		return false, p.stray(ctx, tn)
-	case errors.Is(err, content.ErrShort):
-		p.gap(tn, err)
+	case errors.Is(err, errCut), errors.Is(err, content.ErrShort):
+		p.readCopy(ctx, tn)
+		p.beginAnew(tn)
 		return false, nil
-	case errors.As(err, &bad):
-		return false, p.damaged(ctx, tn, bad)
 	}
 	return more, err
 }
 
 // read sends what the file holds from the turn's position on.
 func (p *pass) read(ctx context.Context, tn *turn) (more bool, err error) {
-	in, size, err := p.open(tn)
-	if err != nil {
-		return false, err
+	in, err := p.content(tn)
+	if errors.Is(err, content.ErrForeign) {
+		return false, errReplaced // it was text when it was found
+	} else if err != nil {
+		return false, notReadable(tn.path, tn.from, err)
 	}
 	p.out.in = in
-	defer func() {
-		p.out.in = nil
-		in.Close()
-	}()
-	more, err = p.recordsOf(ctx, in, tn, size)
+	more, err = p.recordsOf(ctx, in, tn)
 	if err != nil && ctx.Err() == nil && in.Rewritten() {
 		return false, errReplaced
 	}
 	return more, err
 }
 
-func (p *pass) recordsOf(ctx context.Context, in *content.Reader, tn *turn, size int64) (more bool, err error) {
+func (p *pass) recordsOf(ctx context.Context, in *content.Reader, tn *turn) (more bool, err error) {
+	size, err := p.recognize(in, tn)
+	if err != nil {
+		return false, err
+	}
 	if err := p.begin(ctx, in, tn, size); err != nil {
 		return false, err
 	}
-	more, err = p.records(ctx)
-	if err != nil {
+	if more, err = p.records(ctx); err != nil {
 		return false, err
 	}
 	if more {
 		return true, p.out.flush(ctx)
 	}
+	if in.Stray() {
+		p.log.Warn("stray bytes follow the compressed content of a file; they are ignored", "file", tn.path, "position", p.out.next())
+	}
 	return false, p.finish(ctx, tn)
 }
 
-// open opens the turn's file, if it is still the same, and says how much of it
-// there is to read.
-func (p *pass) open(tn *turn) (*content.Reader, int64, error) {
-	in, err := content.Open(tn.path, tn.file.as)
-	if err != nil {
-		return nil, 0, notReadable(tn.path, tn.from, err)
+// content opens the turn's file. One that is in its place is opened by name each
+// time: network file systems show what is new only then.
+func (p *pass) content(tn *turn) (*content.Reader, error) {
+	if tn.pin != nil {
+		return content.Borrow(tn.pin, tn.file.as)
 	}
-	size, err := p.recognize(in, tn)
+	f, err := p.openFile(tn.path)
 	if err != nil {
-		in.Close()
-		return nil, 0, err
+		return nil, err
 	}
-	return in, size, nil
+	return content.Own(f, tn.file.as)
 }
 
 // recognize makes sure that it is the turn's file, and returns its size.
@@ -137,85 +153,14 @@ func (p *pass) recognize(in *content.Reader, tn *turn) (int64, error) {
 	case incarnation != tn.file.stream.Incarnation:
 		return 0, errReplaced
 	}
-	p.table.recognized(tn.file, info.Size())
+	if err := uncut(in, tn); err != nil {
+		return 0, err
+	}
+	p.table.recognized(tn.file, seenAs(info))
 	if in.Compressed() {
 		return sdk.MaxPosition, nil
 	}
 	return info.Size(), nil
-}
-
-// begin goes to where the turn begins, past the header.
-func (p *pass) begin(ctx context.Context, in *content.Reader, tn *turn, size int64) error {
-	from := tn.from
-	if p.layout.hasHeader() {
-		n, whole, err := p.header(ctx, in, tn, size)
-		if err != nil {
-			return err
-		}
-		if !whole {
-			size = n // there are no records yet
-		}
-		if from < n {
-			p.out.skip(int(n - from))
-			from = n
-		}
-	}
-	if err := in.SeekTo(ctx, from); err != nil {
-		return notReadable(tn.path, tn.from, err)
-	}
-	p.reset(in, size)
-	if tn.first && !in.Compressed() && p.set.Format != "csv" && (!p.set.Follow || p.set.LastLine == "hold") {
-		return p.tellEnd(in, tn, size)
-	}
-	return nil
-}
-
-// header reads the header and returns where it ends. If the file does not have
-// all of it yet, whole is false, and n is where it begins.
-func (p *pass) header(ctx context.Context, in *content.Reader, tn *turn, size int64) (n int64, whole bool, err error) {
-	if err := in.SeekTo(ctx, 0); err != nil {
-		return 0, false, notReadable(tn.path, tn.from, err)
-	}
-	p.reset(in, size)
-	for {
-		rec, ok, err := p.headerRecord(ctx)
-		if err != nil || !ok {
-			return n, false, err
-		}
-		p.take(rec.Len)
-		n += int64(rec.Len)
-		if rec.Skip {
-			continue
-		}
-		if err := p.layout.begin(rec.Value); err != nil {
-			return 0, false, &damage{path: tn.path, err: err}
-		}
-		return n, true, nil
-	}
-}
-
-// headerRecord is the next record, which may be the last line of the file.
-func (p *pass) headerRecord(ctx context.Context) (rec split.Record, ok bool, err error) {
-	for {
-		if rec, ok := p.layout.split.Next(p.bytes()); ok {
-			return rec, true, nil
-		}
-		if err := p.more(ctx); err == io.EOF {
-			return p.lastHeader()
-		} else if err != nil {
-			return rec, false, err
-		}
-	}
-}
-
-// lastHeader: a quote that is not closed is no reason to wait, as more lines than
-// a header has were there when the file was first looked at.
-func (p *pass) lastHeader() (rec split.Record, ok bool, err error) {
-	rec, closed := p.layout.split.Last(p.bytes())
-	if !closed {
-		return rec, false, &damage{path: p.out.tn.path, err: errors.New("the first record, which names the columns, has no end: is a quote not closed?")}
-	}
-	return rec, rec.Len > 0 && p.restCounts(), nil
 }
 
 // finish sends what is left and says that the host has everything.

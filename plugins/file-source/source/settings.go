@@ -16,6 +16,7 @@ type Settings struct {
 	Topic   string `twg:"topic" doc:"one topic for all files, in place of each one's path: then a file that is renamed stays the stream that it is"`
 
 	Format    string `twg:"format" default:"text" validate:"oneof=text|ndjson|csv" doc:"text: each line is a record; ndjson: each line that is not blank; csv: records of CSV, which may have line ends in quotes"`
+	Encoding  string `twg:"encoding" default:"utf-8" validate:"oneof=utf-8|utf-16le|utf-16be|windows-1250|windows-1251|windows-1252|iso-8859-1|iso-8859-2|iso-8859-15|bytes" doc:"how files without a byte order mark are written; values become UTF-8. bytes: decode and strip nothing"`
 	Key       string `twg:"key" doc:"where a record's key stands: in ndjson a field's name or a JSON pointer, in csv a column's name, or its number where there is no header"`
 	Delimiter string `twg:"delimiter" default:"," doc:"what stands between the fields of csv: one character of ASCII"`
 	Header    bool   `twg:"header" default:"true" doc:"the first record of a csv file names its columns"`
@@ -28,7 +29,7 @@ type Settings struct {
 	OnBadFile    string        `twg:"on_bad_file" default:"fail" validate:"oneof=fail|skip" doc:"a file that is damaged or must not be read. fail: the pipeline stops; skip: it is left, with an error in the log, until it changes"`
 
 	MaxFiles int `twg:"max_files" default:"100000" validate:"min=1,max=10000000" doc:"most files that may match; more stop the pipeline"`
-	Readers  int `twg:"readers" default:"2" validate:"min=1,max=64" doc:"how many files are read, and open, at a time"`
+	Readers  int `twg:"readers" default:"2" validate:"min=1,max=64" doc:"how many files are read at a time"`
 }
 
 // check finds what the schema cannot say.
@@ -36,6 +37,10 @@ func (s *Settings) check() sdk.Diagnostics {
 	var d sdk.Diagnostics
 	if why := badPattern(s.Pattern); why != "" {
 		d.Errorf("pattern", "Not a pattern", why)
+	}
+	if s.Follow && matchesRotated(s.Pattern) {
+		d = append(d, sdk.Diagnostic{Severity: sdk.SeverityWarning, Path: []string{"pattern"}, Summary: "Rotated logs would be read again",
+			Detail: "The pattern also matches the names that rotation gives a log (.1, .2.gz), and each is read from its beginning. Take the last * away: a rotated log is still read to its end."})
 	}
 	if strings.ContainsRune(s.Path, 0) {
 		d.Errorf("path", "Not a path", "It holds a byte 0.")

@@ -14,6 +14,7 @@ import (
 	"os"
 	"sync/atomic"
 
+	"github.com/twg-io/twg/plugins/file-source/content"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -24,14 +25,18 @@ const Version = "0.1.0"
 type Source struct {
 	log *slog.Logger
 	set atomic.Pointer[Settings]
-	// mostHeld is maxHeld, readDir os.ReadDir, but for tests.
+	// Tests replace these.
 	mostHeld int
+	mostPins int
+	openFile func(path string) (*os.File, error)
 	readDir  readDir
 }
 
 // New returns a source that logs to log; nil: to what is the default logger
 // when it is opened.
-func New(log *slog.Logger) *Source { return &Source{log: log, mostHeld: maxHeld, readDir: os.ReadDir} }
+func New(log *slog.Logger) *Source {
+	return &Source{log: log, mostHeld: maxHeld, mostPins: pinBudget(), openFile: content.OpenFile, readDir: os.ReadDir}
+}
 
 // Describe implements sdk.Plugin.
 func (s *Source) Describe() sdk.Description {
@@ -55,7 +60,7 @@ func (s *Source) Configure(settings sdk.Settings) (sdk.Capabilities, sdk.Diagnos
 		return sdk.Capabilities{}, diags
 	}
 	s.set.Store(&set)
-	return sdk.Capabilities{Position: sdk.PositionStore, Origin: sdk.OriginReplayable, Memory: set.memory()}, diags
+	return sdk.Capabilities{Position: sdk.PositionStore, Origin: sdk.OriginReplayable, Renames: true, Memory: set.memory()}, diags
 }
 
 // Open implements sdk.Source. It returns before any file was looked at: what
@@ -69,5 +74,5 @@ func (s *Source) Open(_ context.Context, ev sdk.Events) (sdk.Reader, error) {
 	if log == nil {
 		log = slog.Default()
 	}
-	return open(set, log, ev, newRoot(set, s.readDir), s.mostHeld), nil
+	return s.open(set, log, ev), nil
 }

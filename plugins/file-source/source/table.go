@@ -2,9 +2,11 @@ package source
 
 import (
 	"context"
+	"os"
 	"sync"
 	"time"
 
+	"github.com/twg-io/twg/plugins/file-source/content"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -30,9 +32,23 @@ type file struct {
 	path   string // where it lies now
 	seen   seen
 	since  time.Time // when it was first seen as it is now
-	// known is its size when it was last known to be this file. What was seen since
-	// may be of another one with its inode.
-	known int64
+	// known is how it looked when it was last known to be this file. What was seen
+	// since may be of another one with its inode.
+	known seen
+	// pin is how it is read once it has left its name. The scanner closes it.
+	pin *os.File
+	// final: it has left its name, and nobody writes to it any more.
+	final bool
+	// ifBegun: it is read only if the sink holds a part of it.
+	ifBegun bool
+
+	// name is what the sink calls the stream: another one after each cut.
+	name sdk.Stream
+	// witness stands for what was delivered.
+	witness content.Witness
+	// cut: it was seen shorter than what was delivered. gapped: the host was told
+	// of a cut, and its next Start is waited for.
+	cut, gapped bool
 
 	state state
 	run   uint64 // of state started
@@ -43,6 +59,8 @@ type file struct {
 	// be queued.
 	queued, dirty bool
 	turn          *turn
+	// postponed: it gets another turn after a passing error.
+	postponed bool
 	// fresh: it was announced and not started since.
 	fresh bool
 	// caught: the host was given, or is just being given, all that the file
@@ -68,9 +86,10 @@ type table struct {
 	changed chan struct{} // closed and replaced when anything changes
 
 	streams map[sdk.Stream]*file
-	waiting []*file            // in the order in which they are announced
-	ready   []*file            // started, with something to read
-	held    map[*file]struct{} // announced or started
+	renamed map[sdk.Stream]*file // by name, where that is not their stream
+	waiting []*file              // in the order in which they are announced
+	ready   []*file              // started, with something to read
+	held    map[*file]struct{}   // announced or started
 	// unstarted counts the fresh ones, behind those that are started but not
 	// caught.
 	unstarted, behind int
@@ -89,7 +108,7 @@ type table struct {
 func newTable() *table {
 	return &table{
 		changed: make(chan struct{}), streams: map[sdk.Stream]*file{}, held: map[*file]struct{}{},
-		looking: true, named: map[string]int64{},
+		renamed: map[sdk.Stream]*file{}, looking: true, named: map[string]int64{},
 	}
 }
 
@@ -150,11 +169,11 @@ func (t *table) of(s sdk.Stream) *file {
 	return t.streams[s]
 }
 
-// where is a file's path, and the name that says what it is compressed with.
-func (t *table) where(f *file) (path, as string) {
+// snapshot is a copy of what is known of a file.
+func (t *table) snapshot(f *file) file {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return f.path, f.as
+	return *f
 }
 
 // changedAt says that a file looks different now, lies elsewhere, or is there
@@ -163,6 +182,8 @@ func (t *table) changedAt(f *file, path string, s seen) {
 	t.locked(func() {
 		f.path, f.seen, f.since = path, s, time.Now()
 		f.strayed, f.last, f.gone, f.ended, f.suspect = false, false, false, false, false
+		f.pin, f.final, f.ifBegun = nil, false, false
+		t.streams[f.stream] = f // it may have been forgotten just now
 		t.offer(f)
 	})
 }
@@ -174,7 +195,7 @@ func (t *table) offer(f *file) {
 		t.wait(f)
 	case f.turn != nil || f.leaving:
 		f.dirty = true
-	case f.state == started && !f.queued:
+	case f.state == started && !f.queued && !f.gapped:
 		f.queued = true
 		t.ready = append(t.ready, f)
 	}

@@ -2,7 +2,11 @@ package source
 
 import (
 	"context"
+	"os"
 	"time"
+
+	"github.com/twg-io/twg/plugins/file-source/content"
+	"github.com/twg-io/twg/sdk"
 )
 
 // turn is a file in the hands of a reader. cancel ends it, done says that it
@@ -14,10 +18,25 @@ type turn struct {
 	path  string
 	since time.Time // the file's
 	// first: nothing of the run was looked at before.
-	first      bool
-	last, gone bool // the file's
-	cancel     context.CancelFunc
-	done       chan struct{}
+	first bool
+
+	// These are the file's, as the turn found them.
+	name                   sdk.Stream
+	pin                    *os.File
+	witness                content.Witness
+	modified               time.Time // when it was last known to be itself
+	last, gone, final, cut bool
+
+	cancel context.CancelFunc
+	done   chan struct{}
+}
+
+func turnOf(f *file) *turn {
+	return &turn{
+		file: f, run: f.run, from: f.next, path: f.path, since: f.since, first: !f.caught,
+		name: f.name, pin: f.pin, witness: f.witness, modified: f.known.mtime,
+		last: f.last, gone: f.gone || f.ifBegun && f.next == 0, final: f.final, cut: f.cut, done: make(chan struct{}),
+	}
 }
 
 // take waits for a file that has something to read, and gives it to the
@@ -30,7 +49,7 @@ func (t *table) take(ctx context.Context) (tn *turn, turnCtx context.Context, er
 		f := t.ready[0]
 		t.ready = t.ready[1:]
 		f.queued, f.dirty = false, false
-		tn = &turn{file: f, run: f.run, from: f.next, path: f.path, since: f.since, first: !f.caught, last: f.last, gone: f.gone, done: make(chan struct{})}
+		tn = turnOf(f)
 		turnCtx, tn.cancel = context.WithCancel(ctx)
 		f.turn = tn
 		return true
@@ -54,13 +73,13 @@ func (t *table) endTurn(tn *turn, more bool) {
 
 // delivered notes how far a turn has come. false: its run is over, and
 // nothing of it may be sent.
-func (t *table) delivered(tn *turn, next int64) bool {
+func (t *table) delivered(tn *turn, next int64, w content.Witness) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if tn.file.state != started || tn.file.run != tn.run {
 		return false
 	}
-	tn.file.next = next
+	tn.file.next, tn.file.witness, tn.witness = next, w, w
 	return true
 }
 
@@ -83,4 +102,21 @@ func (t *table) finish(ctx context.Context, tn *turn) error {
 		}
 		return false
 	})
+}
+
+// offerLater gives a file another turn after a pause. Others are read meanwhile.
+func (t *table) offerLater(tn *turn) {
+	f := tn.file
+	t.locked(func() {
+		if !f.postponed {
+			f.postponed = true
+			time.AfterFunc(retryPause, func() { t.locked(func() { t.retry(f) }) })
+		}
+	})
+}
+
+func (t *table) retry(f *file) {
+	if f.postponed = false; t.streams[f.stream] == f {
+		t.offer(f)
+	}
 }

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"strings"
 	"syscall"
 )
 
@@ -50,6 +51,8 @@ type visitor interface {
 	// found is called for a regular file that matches, or that a matching link
 	// leads to.
 	found(name string, s seen) error
+	// unusable is called for a name that matches and leads to no regular file.
+	unusable(name string, why error) error
 	// closed is called for a directory below the root that may not be read.
 	closed(name string, err error)
 }
@@ -89,16 +92,28 @@ func (r root) walkDir(ctx context.Context, dir string, v visitor) error {
 
 func (r root) visit(name string, v visitor) error {
 	info, err := os.Stat(r.join(name))
-	if err != nil || !info.Mode().IsRegular() {
-		return nil // it has just gone, a link leads nowhere, or it is no file
+	switch {
+	case errors.Is(err, fs.ErrNotExist), err == nil && info.IsDir():
+		return nil // it has just gone, or a link leads to no file
+	case err != nil:
+		return v.unusable(name, err)
+	case !info.Mode().IsRegular():
+		return v.unusable(name, fmt.Errorf("%s is a pipe (FIFO), socket or device, which cannot be read again after a crash; write to a file, or use socket-source", r.join(name)))
 	}
 	return v.found(name, seenAs(info))
+}
+
+// matches reports whether a walk would find the file at path.
+func (r root) matches(path string) bool {
+	name, err := filepath.Rel(r.dir, path)
+	return err == nil && !strings.HasPrefix(name, "../") && r.pattern.file(filepath.ToSlash(name))
 }
 
 func seenAs(info fs.FileInfo) seen {
 	s := seen{size: info.Size(), mtime: info.ModTime()}
 	if st, ok := info.Sys().(*syscall.Stat_t); ok {
-		s.inode = st.Ino
+		s.device, s.inode = uint64(st.Dev), st.Ino //nolint:unconvert // Dev is narrower on darwin
+		s.access = [3]uint32{uint32(info.Mode()), st.Uid, st.Gid}
 	}
 	return s
 }

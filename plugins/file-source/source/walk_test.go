@@ -10,8 +10,6 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/twg-io/twg/sdk"
 )
 
 // refuse lists directories, but for one, as long as there is an error for it.
@@ -61,26 +59,4 @@ func TestClosedDirectory(t *testing.T) {
 			t.Errorf("a file in a closed directory is said to have gone:\n%s", said)
 		}
 	})
-}
-
-// TestDirectoryFails: that is an error where it is the top one, or a disk's.
-func TestDirectoryFails(t *testing.T) {
-	for name, c := range map[string]struct {
-		dir string
-		err syscall.Errno
-	}{
-		"the top directory may not be read": {".", syscall.EACCES},
-		"a disk fails":                      {"sub", syscall.EIO},
-	} {
-		t.Run(name, func(t *testing.T) {
-			dir := t.TempDir()
-			put(t, dir, "sub/a", "x\n")
-			h := newHost(t)
-			h.readDir = refuse(filepath.Join(dir, c.dir), because(c.err))
-			h.open(dir, `,"pattern":"**"`)
-			if err := h.awaitFailure(); sdk.KindOf(err) != sdk.KindRetryable || !strings.Contains(err.Error(), filepath.Join(dir, c.dir)+": "+c.err.Error()) {
-				t.Errorf("kind %s: %v", sdk.KindOf(err), err)
-			}
-		})
-	}
 }

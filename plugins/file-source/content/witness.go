@@ -1,0 +1,103 @@
+package content
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"io"
+
+	"github.com/zeebo/xxh3"
+)
+
+const (
+	// beginning is how many of a file's first bytes are looked at.
+	beginning = 4 << 10
+	// witnessBytes and tokenVersion are part of what sinks store.
+	witnessBytes = 1 << 10
+	tokenVersion = 1
+)
+
+// Witness is a hash of the bytes before an offset of a file. A file that is only
+// appended to keeps them; one that was cut and filled again does not. The zero
+// Witness fits every file.
+type Witness struct {
+	End int64
+	sum uint64
+}
+
+// Token is the stored form.
+func (w Witness) Token() []byte {
+	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64([]byte{tokenVersion}, uint64(w.End)), w.sum)
+}
+
+// ParseWitness reads a Token. Anything else is the zero Witness.
+func ParseWitness(token []byte) Witness {
+	if len(token) != 17 || token[0] != tokenVersion || token[1] != 0 {
+		return Witness{}
+	}
+	return Witness{End: int64(binary.BigEndian.Uint64(token[1:])), sum: binary.BigEndian.Uint64(token[9:])}
+}
+
+// Witness stands for the content below a position. For a compressed file, whose
+// positions are no offsets, it is taken at the end of the file.
+func (r *Reader) Witness(position int64) (Witness, error) {
+	if r.Compressed() {
+		return r.end, nil
+	}
+	return r.witnessAt(position)
+}
+
+func (r *Reader) witnessAt(end int64) (Witness, error) {
+	b, err := r.readAt(max(end-witnessBytes, 0), min(end, witnessBytes))
+	return Witness{End: end, sum: xxh3.Hash(b)}, err
+}
+
+// Fits reports whether the file still has the bytes that w was taken of.
+func (r *Reader) Fits(w Witness) (bool, error) {
+	now, err := r.witnessAt(w.End)
+	return w.End == 0 || now == w, err
+}
+
+// IsCopy reports whether the content, compressed or not, has the bytes that w was
+// taken of in a plain file. It moves the position.
+func (r *Reader) IsCopy(ctx context.Context, w Witness) bool {
+	b := make([]byte, min(w.End, witnessBytes))
+	if r.SeekTo(ctx, w.End-int64(len(b))) != nil {
+		return false
+	}
+	_, err := io.ReadFull(r, b)
+	return w.End == 0 || err == nil && xxh3.Hash(b) == w.sum
+}
+
+// remember notes how the file begins and ends.
+func (r *Reader) remember() error {
+	info, err := r.file.Stat()
+	if err != nil {
+		return err
+	}
+	if r.begin, err = r.readAt(0, beginning); err != nil {
+		return err
+	}
+	r.end, err = r.witnessAt(info.Size())
+	return err
+}
+
+// Rewritten reports whether the file was found to have been cut since it was
+// opened: what is read of it now is something else.
+func (r *Reader) Rewritten() bool {
+	if now, err := r.readAt(0, int64(len(r.begin))); err == nil && !bytes.Equal(now, r.begin) {
+		return true
+	}
+	fits, err := r.Fits(r.end)
+	return err == nil && !fits
+}
+
+// readAt returns fewer bytes where the file ends.
+func (r *Reader) readAt(offset, size int64) ([]byte, error) {
+	b := make([]byte, size)
+	n, err := r.file.ReadAt(b, offset)
+	if err == io.EOF {
+		err = nil
+	}
+	return b[:n], err
+}

@@ -1,0 +1,94 @@
+package source
+
+import (
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/twg-io/twg/plugins/file-source/content"
+	"github.com/twg-io/twg/sdk"
+)
+
+// errCut: the file has the identity that it had, but not the content.
+var errCut = errors.New("the file was cut and begins as before")
+
+// uncut makes sure that a file still holds what was delivered of it.
+func uncut(in *content.Reader, tn *turn) error {
+	switch fits, err := in.Fits(tn.witness); {
+	case err != nil:
+		return notReadable(tn.path, tn.from, err)
+	case !fits || tn.cut:
+		return errCut
+	}
+	return nil
+}
+
+// shrunk notes that a file has become shorter. Losing only what was not delivered
+// yet, such as half a line, is no cut.
+func (t *table) shrunk(f *file, size int64) {
+	t.locked(func() {
+		delivered := f.witness.End
+		if delivered == 0 && !content.Compressed(f.as) { // the sink has no cursor yet
+			delivered = f.next
+		}
+		f.cut = f.cut || size < delivered
+	})
+}
+
+// beginAnew asks the host for a new stream. It is the host that names it, because
+// only the sink remembers how often a file was cut.
+func (p *pass) beginAnew(tn *turn) {
+	p.table.locked(func() { tn.file.gapped = tn.file.run == tn.run })
+	p.events.Gap(sdk.Gap{Stream: tn.name, Run: tn.run, Wanted: p.out.next(), Cause: sdk.GapBegunAnew, Reason: "file " + tn.path + " was cut and written again"})
+}
+
+// readCopy delivers the rest of a file that was cut from the copy that rotation
+// made before, if there is one.
+func (p *pass) readCopy(ctx context.Context, tn *turn) {
+	p.discard(tn)
+	defer p.discard(tn)
+	if p.out.in = p.findCopy(ctx, tn); p.out.in == nil {
+		return
+	}
+	tn.first, tn.final = false, true
+	err := p.begin(ctx, p.out.in, tn, sdk.MaxPosition)
+	for more := true; more && err == nil; tn.from = p.out.next() {
+		more, err = p.records(ctx)
+	}
+	if err = errors.Join(err, p.out.flush(ctx)); err != nil && ctx.Err() == nil {
+		p.log.Warn("a file was cut, and its copy cannot be read to the end", "copy", p.out.in.File().Name(), "error", err)
+	}
+}
+
+// discard forgets what was taken and not sent.
+func (p *pass) discard(tn *turn) {
+	tn.from = p.out.span.From
+	p.out.close()
+	p.out.begin(tn)
+}
+
+// findCopy tries the two newest rotated files: the newest may be an archive of the
+// other that is not complete yet. It returns nil if neither is a copy.
+func (p *pass) findCopy(ctx context.Context, tn *turn) *content.Reader {
+	if info, err := os.Stat(tn.path); err != nil || seenAs(info).inode != p.table.snapshot(tn.file).known.inode {
+		return nil // it was renamed or deleted, not cut
+	}
+	found := p.rotationsOf(tn.path, listings{}, 2)
+	if len(found) == 2 && strings.HasPrefix(found[0].path, found[1].path+".") {
+		slices.Reverse(found)
+	}
+	for _, c := range found {
+		in, err := content.Open(c.path, c.path)
+		if err != nil {
+			continue
+		}
+		head, _, _ := readHead(in, p.layout.headLines()) // a damaged one has another hash
+		if !c.mtime.Before(tn.modified) && strings.HasSuffix(tn.file.stream.Incarnation, hashOf(head)) && in.IsCopy(ctx, tn.witness) {
+			return in
+		}
+		in.Close()
+	}
+	return nil
+}

@@ -1,0 +1,31 @@
+package source
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"testing"
+	"time"
+)
+
+func TestFilesBeingWrittenAreKeptOpen(t *testing.T) {
+	scene(t, "two of nine", func(t *testing.T, h *host, dir string) {
+		for i := range 9 {
+			must(t, os.Chtimes(put(t, dir, fmt.Sprint(i, ".log"), "old\n"), time.Unix(1, 0), time.Unix(1, 0)))
+		}
+		old := slices.Repeat([]string{"old"}, 9)
+		h.tune = func(s *Source) { s.mostPins = 2 }
+		h.open(dir, logs).has(old...)
+		add(t, dir+"/7.log", "one\n")
+		h.has(append(old, "one")...)
+		add(t, dir+"/7.log", "last\n")
+		must(t, os.Remove(dir+"/7.log"))
+		add(t, dir+"/8.log", "not kept open\n")
+		move(t, dir, "8.log", "8.log.1")
+		h.has(append(old, "one", "last", "not kept open")...)
+		running := openBelow(dir)
+		if h.close(); running != 2 || openBelow(dir) != 0 {
+			t.Errorf("%d files were open, and %d stay so", running, openBelow(dir))
+		}
+	})
+}

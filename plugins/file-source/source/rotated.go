@@ -1,0 +1,107 @@
+package source
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/twg-io/twg/plugins/file-source/content"
+)
+
+// rotationSuffix is what rotation appends to a name: .1, -20260131, .2.gz, .gz.
+var rotationSuffix = regexp.MustCompile(`(?i)^([.-]\d[\d._T-]*|\.old)?(\.(gz|zst|bz2))?$`)
+
+// matchesRotated reports whether a pattern is one like app.log*.
+func matchesRotated(pattern string) bool { return strings.HasSuffix(pattern, "log*") }
+
+// rotation is a file whose name says that it once was another.
+type rotation struct {
+	path string
+	seen
+}
+
+// listings caches the entries of directories.
+type listings map[string][]os.DirEntry
+
+// after returns the entries of a directory from a name on.
+func (l listings) after(dir, name string) []os.DirEntry {
+	if _, ok := l[dir]; !ok {
+		l[dir], _ = os.ReadDir(dir) // if it cannot be read, nothing is found there
+	}
+	i, _ := slices.BinarySearchFunc(l[dir], name, func(e os.DirEntry, name string) int { return strings.Compare(e.Name(), name) })
+	return l[dir][i:]
+}
+
+// rotationsOf returns a file's newest rotations, except those that the pattern
+// matches: they are read anyway.
+func (r *reader) rotationsOf(path string, dirs listings, most int) (found []rotation) {
+	path = behindLink(path)
+	for _, e := range dirs.after(filepath.Dir(path), filepath.Base(path)) {
+		suffix, ok := strings.CutPrefix(e.Name(), filepath.Base(path))
+		if !ok {
+			break
+		}
+		if suffix == "" || !rotationSuffix.MatchString(suffix) || r.root.matches(path+suffix) {
+			continue
+		}
+		if info, err := e.Info(); err == nil && info.Mode().IsRegular() {
+			found = append(found, rotation{path + suffix, seenAs(info)})
+		}
+	}
+	slices.SortStableFunc(found, func(a, b rotation) int { return b.mtime.Compare(a.mtime) })
+	return found[:min(most, len(found))]
+}
+
+// behindLink is where a symbolic link leads; of anything else, its path.
+func behindLink(path string) string {
+	if _, err := os.Readlink(path); err == nil {
+		if target, err := filepath.EvalSymlinks(path); err == nil {
+			return target
+		}
+	}
+	return path
+}
+
+// recentRotations bounds the rotations of a file that a start asks the sink about.
+const recentRotations = 3
+
+// resumeRotated takes up the files that were renamed while twg was not running,
+// or before their last lines were durable.
+func (s *scanner) resumeRotated() {
+	dirs := listings{}
+	for name := range s.places {
+		for _, old := range s.rotationsOf(s.root.join(name), dirs, recentRotations) {
+			if !content.Compressed(old.path) {
+				s.resume(name, old)
+			}
+		}
+	}
+}
+
+func (s *scanner) resume(name string, old rotation) {
+	in, err := content.Open(old.path, name)
+	if err != nil {
+		return // the settings do not ask for this file, so it is no bad one
+	}
+	defer in.Close()
+	incarnation, _ := incarnationOf(in, s.layout.headLines(), true)
+	if id := s.stream(name, incarnation); incarnation != "" && s.table.of(id) == nil {
+		s.table.add(&file{stream: id, as: name, path: old.path, seen: old.seen, known: old.seen, since: time.Now(), last: true, ifBegun: true})
+	}
+}
+
+// warnOfRepeats says, once for each log, that the pattern matches its rotations.
+func (s *scanner) warnOfRepeats(name string) {
+	for i, c := range name {
+		if c != '.' && c != '-' {
+			continue
+		}
+		if live := s.places[name[:i]]; live != nil && !live.warned && rotationSuffix.MatchString(name[i:]) {
+			live.warned = true
+			s.log.Warn("the pattern matches a file and what looks like its rotated copy, so lines may be delivered again after each rotation; let it match the live file only", "file", name[:i], "copy", name)
+		}
+	}
+}
