@@ -125,7 +125,7 @@ func TestDivergencePolicy(t *testing.T) {
 				l.end += int64(c.refill)
 				p, err := s.minute(func(cfg *Config) { cfg.OnDivergence, cfg.SourceCaps.Renames = c.policy, c.renames })
 				if c.halts != "" {
-					if err == nil || !strings.Contains(err.Error(), c.halts) || !strings.Contains(err.Error(), `on_divergence = "new_incarnation"`) {
+					if err == nil || !strings.Contains(err.Error(), c.halts) || strings.Contains(err.Error(), `on_divergence = "new_incarnation"`) != c.renames {
 						t.Errorf("it ended with %v", err)
 					}
 					s.wantRows(map[string]int{"i0": 10})
