@@ -93,7 +93,7 @@ func (l *lookout) host() view.Host {
 	resident, limit := l.memory()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	h := view.Host{At: time.Now(), Started: l.started, Version: version, Memory: view.Memory{Resident: resident, Limit: limit}, Pipelines: []view.Pipeline{}}
+	h := view.Host{At: time.Now(), Started: l.started, Version: thisBuild.Version, Memory: view.Memory{Resident: resident, Limit: limit}, Pipelines: []view.Pipeline{}}
 	for _, p := range l.pipes {
 		h.Pipelines = append(h.Pipelines, p.view(l.secrets))
 	}

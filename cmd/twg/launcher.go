@@ -56,5 +56,8 @@ func (a *app) pluginDir(c *config.Config) string {
 	if err != nil {
 		return "."
 	}
+	if target, err := filepath.EvalSymlinks(self); err == nil { // macOS names the link
+		self = target
+	}
 	return filepath.Dir(self)
 }
