@@ -2,7 +2,6 @@
 # tree and needs no server.
 
 GO       ?= go
-PLUGINS  := file-source kafka-source parquet postgres socket-source
 
 # make faults (empty: the harness's own default) and make bench
 KILLS  ?=
@@ -17,13 +16,17 @@ TOPOLOGY ?=
 WHAT   ?= fast
 export ROWS RUNS ONLY PROFILE BASE
 
-.PHONY: build run test soak faults bench model generate fmt clean
+.PHONY: build dist run test soak faults bench model generate fmt clean
 
 build:
-	@mkdir -p bin
-	$(GO) build -o bin/twg ./cmd/twg
-	@for p in $(PLUGINS); do echo "$(GO) build -o bin/twg-plugin-$$p ./plugins/$$p"; \
-	  $(GO) build -o bin/twg-plugin-$$p ./plugins/$$p || exit 1; done
+	$(GO) build -ldflags "$$(packaging/version.sh ldflags)" -o bin/ ./cmd/twg
+	$(GO) build -o bin/ ./cmd/twg-plugin-...
+
+# Release archives, Debian packages and their checksums, in dist/. VERSION=1.2.0 names
+# the release; TARGETS=linux/arm64 builds only that.
+dist:
+	@rm -rf dist
+	@GO=$(GO) packaging/dist.sh dist $(TARGETS)
 
 # Real earthquakes from a broker of our own into Parquet files.
 run: build
@@ -73,4 +76,4 @@ fmt:
 	@for f in examples/hcl/*.hcl; do $(GO) run ./cmd/twg fmt $$f || exit 1; done
 
 clean:
-	rm -rf bin out bench/out test/.cache docs/model/build
+	rm -rf bin dist out bench/out test/.cache docs/model/build

@@ -25,6 +25,7 @@ others() {
   go test -tags services -timeout 20m $(comm -23 <(go list ./... | sort) <(go list "${with_race[@]}" | sort))
 }
 
+packaging() { packaging/lint.sh; } # test/install, among the others, runs the archive
 alerts() { test/monitoring/check.sh; }
 quickstart() {
   make run | tee "$TWG_TEST_CACHE/run.txt"
@@ -49,6 +50,7 @@ finish # what is quick comes first, and the others need it
 step race
 step others
 step alerts
+step packaging
 step quickstart
 step kills
 step world

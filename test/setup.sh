@@ -8,6 +8,7 @@ missing() {
   python3 -c 'import ensurepip, venv' 2>/dev/null || echo python3 python3-venv
   echo '#include <stdlib.h>' | $(go env CC) -E - >/dev/null 2>&1 || echo gcc libc6-dev
   java_is_new || newest_jre
+  command -v systemd-analyze >/dev/null || echo systemd # lints the unit
   command -v mvn >/dev/null || echo maven
   command -v initdb >/dev/null || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || echo postgresql
 }

@@ -15,8 +15,12 @@ kills_named() { faults -kills 50 -positions store -hosts 2; }
 kills_raw_first() { faults -kills 100 -topology raw-first; }
 world() { go test ./host/pipeline -run 'World$' -steps 1000000 -seed "${SEED:-0}" -timeout 60m; }
 mutants() { test/mutants.sh all; }
+dist() {
+  nice make dist
+  TWG_TEST_DIST=$PWD/dist go test -tags services -count 1 ./test/install
+}
 
 test/setup.sh
-for name in world mutants kills kills_two_hosts kills_postgres kills_named kills_raw_first; do step "$name"; done
+for name in world mutants kills kills_two_hosts kills_postgres kills_named kills_raw_first dist; do step "$name"; done
 finish
 printf '\nAll of it passed, in %s s.\n' "$SECONDS"
