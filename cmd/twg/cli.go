@@ -23,6 +23,7 @@ type cli struct {
 	Top      topCmd      `cmd:"" help:"Watch a running host."`
 	Recover  recoverCmd  `cmd:"" help:"Rebuild what a secondary sink lacks from the primary-raw sink, now."`
 	Raw      rawCmd      `cmd:"" help:"Look after the primary-raw sink."`
+	Lake     lakeCmd     `cmd:"" help:"Look after a directory of Parquet files."`
 	Fmt      fmtCmd      `cmd:"" help:"Bring pipeline files into the standard layout."`
 	Plugins  pluginsCmd  `cmd:"" help:"List or pin plugin programs."`
 	Dev      devCmd      `cmd:"" help:"Services for trying twg out."`

@@ -1,14 +1,12 @@
 package readback
 
 import (
-	"context"
 	"encoding/hex"
 	"fmt"
 	"math"
 	"testing"
 
 	"github.com/twg-io/twg/host/recordid"
-	"github.com/twg-io/twg/plugins/parquet/sink"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/frame"
 )
@@ -17,6 +15,11 @@ var streams = []sdk.Stream{
 	{Cluster: "cluster-1", Topic: "orders", Incarnation: "a1", Partition: 0},
 	{Topic: "größer 漢字 \x00", Partition: math.MaxInt32},
 }
+
+// Numbers of records in each stream.
+const half, all = 1500, 3006
+
+var records = corpus()
 
 // corpus has, for each stream, records that readers tend to get wrong, and
 // enough others for several row groups and files.
@@ -31,7 +34,7 @@ func corpus() map[sdk.Stream][]frame.Record {
 			{Headers: []frame.Header{{Name: "h"}, {Name: "h", Value: []byte{}}, {Name: "h", Value: []byte{0xff, 0}}}},
 			{Headers: []frame.Header{{Name: "\xff\x00", Value: []byte("v")}, {Name: ""}}},
 		}
-		for i := range 3000 {
+		for i := range all - len(rs) {
 			r := frame.Record{TimestampMS: 1.7e12 + int64(i), Key: fmt.Appendf(nil, "k%d", i%7), Value: fmt.Appendf(nil, `{"n":%d}`, i)}
 			for h := range i % 4 {
 				r.Headers = append(r.Headers, frame.Header{Name: fmt.Sprint("h", h), Value: []byte(fmt.Sprint(i))})
@@ -44,52 +47,6 @@ func corpus() map[sdk.Stream][]frame.Record {
 		out[s] = rs
 	}
 	return out
-}
-
-// deliver runs the sink on dir and waits until all is durable.
-func deliver(t *testing.T, dir, compression string, records map[sdk.Stream][]frame.Record) {
-	t.Helper()
-	s := sink.New()
-	text := fmt.Sprintf(`{"dir":%q,"compression":%q,"max_file_rows":1500,"row_group_rows":700}`, dir, compression)
-	if _, diags := s.Configure(sdk.NewSettings([]byte(text))); diags.HasErrors() {
-		t.Fatal(diags)
-	}
-	ctx := context.Background()
-	epochs, err := s.Acquire(ctx, "readback", streams)
-	if err != nil {
-		t.Fatal(err)
-	}
-	outcomes := make(chan sdk.OutcomeKind, 1000)
-	w, err := s.Open(ctx, sdk.Session{ID: 1, Fail: func(err error) { t.Error(err) }, Report: func(r sdk.Receipt) {
-		for _, o := range r.Outcomes {
-			outcomes <- o.Kind
-		}
-	}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	sent := 0
-	for _, e := range epochs {
-		rs := records[e.Stream]
-		for from := 0; from < len(rs); from += 250 {
-			sent++
-			if err := w.Write(ctx, batch(t, uint64(sent), e, rs[from:min(from+250, len(rs))])); err != nil {
-				t.Fatal(err)
-			}
-		}
-	}
-	if err := w.Close(ctx); err != nil {
-		t.Fatal(err)
-	}
-	close(outcomes)
-	for o := range outcomes {
-		if sent--; o != sdk.Durable {
-			t.Errorf("a batch is %s", o)
-		}
-	}
-	if sent != 0 {
-		t.Errorf("%d batches were not answered", sent)
-	}
 }
 
 func batch(t *testing.T, seq uint64, e sdk.Acquired, rs []frame.Record) *sdk.Batch {
@@ -117,7 +74,7 @@ func batch(t *testing.T, seq uint64, e sdk.Acquired, rs []frame.Record) *sdk.Bat
 
 // row is a record as readback.py compares it: bytes in hex, null as null.
 type row struct {
-	ID          string   `json:"id"`
+	ID          string   `json:"_twg_record_id"`
 	Cluster     string   `json:"cluster"`
 	Topic       string   `json:"topic"`
 	Incarnation string   `json:"incarnation"`

@@ -1,3 +1,3 @@
-// Package readback has other readers than ours, pyarrow and DuckDB, read what
-// the Parquet sink wrote. It is a test only.
+// Package readback has DuckDB, pyarrow, Polars, fastparquet and Spark read what
+// the Parquet sink of today and of a release wrote. It is a test only.
 package readback

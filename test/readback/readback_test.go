@@ -9,32 +9,48 @@ import (
 	"testing"
 
 	"github.com/twg-io/twg/test/cache"
+	"github.com/twg-io/twg/test/rig"
 )
 
-// TestOtherReadersAgree needs python3, and for its first run a package index:
-// it makes a virtual environment in the test cache, and keeps it.
+var bin string
+
+func TestMain(m *testing.M) { os.Exit(rig.Main(m, &bin, "cmd/twg", "plugins/parquet")) }
+
+const (
+	everyReader = "duckdb,pyarrow,file,polars,fastparquet,spark="
+	// tolerantReaders are those that can open the release's files as they are.
+	tolerantReaders = "duckdb,pyarrow,file,polars_glob="
+)
+
+// TestOtherReadersAgree needs python3, Java, and for its first run a package
+// index: it makes a virtual environment in the test cache, and keeps it.
 func TestOtherReadersAgree(t *testing.T) {
-	python := environment(t)
-	records := corpus()
-	expected := filepath.Join(t.TempDir(), "expected.json")
+	root := t.TempDir()
+	expected := filepath.Join(root, "expected.json")
 	text, err := json.Marshal(expect(records))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(expected, text, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	args := []string{"readback.py", expected}
-	for _, compression := range []string{"zstd", "snappy", "none"} {
-		dir := filepath.Join(t.TempDir(), compression)
-		deliver(t, dir, compression, records)
-		args = append(args, dir)
-	}
-	out, err := exec.Command(python, args...).CombinedOutput()
+	must(t, err)
+	must(t, os.WriteFile(expected, text, 0o600))
+
+	fresh, mixed, repaired := filepath.Join(root, "new"), filepath.Join(root, "mixed"), filepath.Join(root, "repaired")
+	writeNew(t, fresh)
+	upgraded(t, release(t), mixed, 375).deliver(half, all, 800)
+	must(t, os.CopyFS(repaired, os.DirFS(mixed)))
+	repairSays(t, "repaired", repaired)
+
+	out, err := exec.Command(environment(t), "readback.py", expected, everyReader+fresh, tolerantReaders+mixed, everyReader+repaired).CombinedOutput()
 	t.Logf("%s", out)
-	if err != nil {
-		t.Fatalf("readback.py: %v", err)
+	must(t, err)
+}
+
+// writeNew writes files of every compression and leaves a writer at work.
+func writeNew(t *testing.T, dir string) {
+	var w *writer
+	for i, compression := range []string{"zstd", "snappy", "none"} {
+		w = startWriter(t, bin, dir, compression)
+		w.deliver(i*all/3, (i+1)*all/3, 400)
 	}
+	w.beginFile()
+	must(t, w.recordLane(0, 10))
 }
 
 // environment returns the python of a virtual environment that has what

@@ -14,6 +14,7 @@ import (
 // Log is a directory that is a log. Methods may be called from any goroutine.
 type Log struct {
 	log *linklog.Log[*footer.Footer]
+	dir disk.Dir
 	*known
 	files *files
 }
@@ -44,11 +45,14 @@ func Open(ctx context.Context, dir disk.Dir) (*Log, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Log{log: l, known: k, files: newFiles()}, nil
+	return &Log{log: l, dir: dir, known: k, files: newFiles()}, nil
 }
 
 // Path is the directory's name, for people.
 func (l *Log) Path() string { return l.log.Path() }
+
+// Dir is the directory. It stays the Log's to close.
+func (l *Log) Dir() disk.Dir { return l.dir }
 
 // Close releases the directory. No call may be running.
 func (l *Log) Close() error { return l.log.Close() }

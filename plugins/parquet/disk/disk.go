@@ -19,10 +19,14 @@ type Dir interface {
 	// Create makes a new file; the name must not exist, and must never have
 	// been used. While the File is not closed, RemoveStale leaves it alone, in
 	// this process and in others. Where RemoveStale came first Create fails.
+	// The name may be known to Link, Replace and Remove of this Dir only.
 	Create(name string) (File, error)
 	// Link gives a file a second name, or fails if that name exists. It is
 	// atomic, and durable only after Sync.
 	Link(from, to string) error
+	// Replace moves a file into the place of another, or fails if that one is
+	// gone. It is atomic, and durable only after Sync.
+	Replace(from, to string) error
 	// Remove removes a name. Durable only after Sync.
 	Remove(name string) error
 	// RemoveStale removes a file unless whoever created it still has it open.

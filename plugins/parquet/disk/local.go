@@ -171,5 +171,8 @@ func (l *local) RemoveStale(name string) (bool, error) {
 	if err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
 		return false, nil // its writer lives
 	}
-	return true, os.Remove(l.at(name))
+	if err := os.Remove(l.at(name)); !errors.Is(err, fs.ErrNotExist) {
+		return true, err
+	}
+	return false, nil // another process was first
 }

@@ -6,6 +6,8 @@ import (
 	"io"
 	"os"
 	"syscall"
+
+	"golang.org/x/sys/unix"
 )
 
 // Sub implements Dir.
@@ -24,18 +26,41 @@ func (l *local) Lock(name string, note []byte) (io.Closer, []byte, error) {
 	err = syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
 	if errors.Is(err, syscall.EWOULDBLOCK) {
 		defer f.Close()
-		holder, err := io.ReadAll(io.LimitReader(f, maxNote))
+		holder, err := readNote(f)
 		return nil, holder, err
 	}
 	if err == nil {
 		err = f.Truncate(0)
 	}
 	if err == nil {
-		_, err = f.WriteAt(note, 0)
+		err = writeNote(f, note)
 	}
 	if err != nil {
 		f.Close()
 		return nil, nil, fmt.Errorf("lock %s: %w", l.at(name), err)
 	}
 	return f, nil, nil
+}
+
+// noteAttribute holds a lock's note where the file system allows it. The file
+// then stays empty, and readers of the directory skip it.
+const noteAttribute = "user.twg.holder"
+
+func writeNote(f *os.File, note []byte) error {
+	if unix.Fsetxattr(int(f.Fd()), noteAttribute, note, 0) == nil {
+		return nil
+	}
+	_, err := f.WriteAt(note, 0)
+	return err
+}
+
+func readNote(f *os.File) ([]byte, error) {
+	note, err := io.ReadAll(io.LimitReader(f, maxNote))
+	if err == nil && len(note) == 0 {
+		buf := make([]byte, maxNote)
+		if n, err := unix.Fgetxattr(int(f.Fd()), noteAttribute, buf); err == nil {
+			note = buf[:n]
+		}
+	}
+	return note, err
 }

@@ -19,7 +19,7 @@ type Mem struct {
 	locks   map[string]*memLock
 	// Fail, if set, is asked before every operation; an error fails it. The
 	// operation is one of "list", "open", "create", "write", "sync", "link",
-	// "remove", "syncdir".
+	// "replace", "remove", "syncdir".
 	Fail func(op, name string) error
 }
 
@@ -37,6 +37,8 @@ type inode struct {
 	synced []byte // content as of the last File.Sync; nil: never
 	broken bool   // a Sync failed: what was unsynced then never becomes durable
 	owner  *process
+	// replaces: it took another file's name, which was never free in between.
+	replaces bool
 }
 
 // ErrKilled is for Fail: the operation is not done because its process dies in
@@ -84,7 +86,7 @@ func (m *Mem) PowerCut(keep func(what string) bool) {
 	}
 	after := map[string]*inode{}
 	for _, name := range slices.Sorted(maps.Keys(m.durable)) {
-		if ino := m.durable[name]; m.names[name] == ino || !keep("removal of "+name) {
+		if ino, now := m.durable[name], m.names[name]; now == ino || now != nil && now.replaces || !keep("removal of "+name) {
 			after[name] = ino
 		}
 	}

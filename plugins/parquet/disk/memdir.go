@@ -125,6 +125,23 @@ func (d *MemDir) Link(from, to string) error {
 	return nil
 }
 
+// Replace implements Dir.
+func (d *MemDir) Replace(from, to string) error {
+	from, to = d.prefix+from, d.prefix+to
+	defer d.m.mu.Unlock()
+	if err := d.begin("replace", to); err != nil {
+		return err
+	}
+	ino := d.m.names[from]
+	if ino == nil || d.m.names[to] == nil {
+		return &fs.PathError{Op: "replace", Path: to, Err: fs.ErrNotExist}
+	}
+	d.health.broken, ino.replaces = false, true
+	d.m.names[to] = ino
+	delete(d.m.names, from)
+	return nil
+}
+
 // Remove implements Dir.
 func (d *MemDir) Remove(name string) error {
 	name = d.prefix + name

@@ -6,9 +6,6 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
-
-	"github.com/parquet-go/parquet-go/encoding/thrift"
-	"github.com/parquet-go/parquet-go/format"
 )
 
 // A Parquet file has no checksum of its footer, and the footer is the log: a
@@ -85,16 +82,9 @@ func footerStart(end []byte, size int64) (int64, error) {
 // Read reads the footer of a file of size bytes. An error says what is wrong
 // with the file, not which file it is.
 func Read(r io.ReaderAt, size int64) (*Footer, error) {
-	foot, err := readRaw(r, size)
+	meta, body, err := Metadata(r, size)
 	if err != nil {
 		return nil, err
-	}
-	if err := verify(foot); err != nil {
-		return nil, err
-	}
-	var meta format.FileMetaData
-	if err := thrift.Unmarshal(new(thrift.CompactProtocol), foot[:len(foot)-trailer], &meta); err != nil {
-		return nil, fmt.Errorf("its footer cannot be decoded: %w", err)
 	}
 	values := map[string]string{}
 	for _, kv := range meta.KeyValueMetadata {
@@ -104,8 +94,8 @@ func Read(r io.ReaderAt, size int64) (*Footer, error) {
 	if err != nil {
 		return nil, err
 	}
-	if v := values[keyBodyBytes]; v != fmt.Sprintf("%016d", size-int64(len(foot))) {
-		return nil, fmt.Errorf("%s is %q and the file has %d bytes before its footer: it is damaged", keyBodyBytes, v, size-int64(len(foot)))
+	if v := values[keyBodyBytes]; v != fmt.Sprintf("%016d", body) {
+		return nil, fmt.Errorf("%s is %q and the file has %d bytes before its footer: it is damaged", keyBodyBytes, v, body)
 	}
 	f.Rows = meta.NumRows
 	return f, nil

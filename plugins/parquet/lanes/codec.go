@@ -28,7 +28,7 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 type entryJSON struct {
 	ID      string       `json:"id"`
-	Kind    string       `json:"kind"` // change, checkpoint
+	Kind    string       `json:"kind"`
 	NextID  uint64       `json:"next_id"`
 	Streams []streamJSON `json:"streams"`
 	Lanes   []partJSON   `json:"lanes"`
@@ -75,6 +75,8 @@ type windowJSON struct {
 const (
 	kindChange     = "change"
 	kindCheckpoint = "checkpoint"
+	// kindFinal is worded for the error with which an earlier twg refuses it.
+	kindFinal = "converted_by_a_newer_twg"
 )
 
 type dictionary struct {
@@ -108,6 +110,9 @@ func encode(w io.Writer, e *entry) error {
 	if e.checkpoint {
 		j.Kind = kindCheckpoint
 	}
+	if e.final {
+		j.Kind = kindFinal
+	}
 	for _, p := range e.parts {
 		pj := partJSON{Lane: p.lane, Stream: d.of(p.stream), Lost: pairs(p.lost), Held: pairs(p.held), Aside: pairs(p.aside), Floor: p.floor}
 		for _, v := range p.void {
@@ -136,6 +141,14 @@ func sealed(body []byte) []byte {
 
 // decode reads an entry of size bytes.
 func decode(r io.ReaderAt, size int64) (*entry, error) {
+	b, err := readAll(r, size)
+	if err != nil {
+		return nil, err
+	}
+	return parse(b)
+}
+
+func readAll(r io.ReaderAt, size int64) ([]byte, error) {
 	if size > maxBody {
 		return nil, fmt.Errorf("it has %d bytes: it is damaged, or was not written by twg", size)
 	}
@@ -143,6 +156,10 @@ func decode(r io.ReaderAt, size int64) (*entry, error) {
 	if n, err := r.ReadAt(b, 0); n < len(b) {
 		return nil, fmt.Errorf("read %d bytes: %w", len(b), err)
 	}
+	return b, nil
+}
+
+func parse(b []byte) (*entry, error) {
 	body, err := checked(b)
 	if err != nil {
 		return nil, err

@@ -78,13 +78,13 @@ func TestDamagedFileIsNamed(t *testing.T) {
 	for p := range int64(3) {
 		record(t, s, sdk.CoverageRecord{Stream: streamA, Held: []coverage.Interval{span(2*p, 2*p+1)}})
 	}
-	const name = "_twg/000000000002.lanes"
+	const name = "_twg/000000000002.parquet"
 	b := bytes.Clone(m.Bytes(name))
-	for what, data := range map[string][]byte{"cut": b[:len(b)-1], "empty": {}, "flipped": flip(b, len(b)/2), "of another version": bytes.Replace(b, []byte(" 1 "), []byte(" 2 "), 1)} {
+	for what, data := range map[string][]byte{"cut": b[:len(b)-1], "empty": {}, "flipped": flip(b, bytes.Index(b, []byte("held"))), "of another version": bytes.Replace(b, []byte(" 1 "), []byte(" 2 "), 1)} {
 		m.Put(name, data)
 		s, _ := process(m)
 		_, err := s.Streams(t.Context())
-		if sdk.KindOf(err) != sdk.KindFatal || !strings.Contains(err.Error(), "commit 2 (000000000002.lanes)") || !strings.Contains(err.Error(), "restore") {
+		if sdk.KindOf(err) != sdk.KindFatal || !strings.Contains(err.Error(), "commit 2 (000000000002.parquet)") || !strings.Contains(err.Error(), "restore") {
 			t.Errorf("%s: %v", what, err)
 		}
 	}

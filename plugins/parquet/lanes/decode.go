@@ -10,7 +10,8 @@ import (
 
 // entry checks what encode can have written, and nothing else.
 func (j *entryJSON) entry() (*entry, error) {
-	e := &entry{checkpoint: j.Kind == kindCheckpoint, nextID: j.NextID, gone: j.Gone}
+	final := j.Kind == kindFinal
+	e := &entry{checkpoint: j.Kind == kindCheckpoint || final, final: final, nextID: j.NextID, gone: j.Gone}
 	if !e.checkpoint && j.Kind != kindChange {
 		return nil, fmt.Errorf("kind %q is not known", j.Kind)
 	}

@@ -13,6 +13,7 @@ import (
 type entry struct {
 	id         [16]byte
 	checkpoint bool
+	final      bool   // a checkpoint that ends a plain log: see Convert
 	nextID     uint64 // every window has a lower id
 	parts      []partEntry
 	windows    []sdk.RecoveryWindow // new or changed, each as a whole

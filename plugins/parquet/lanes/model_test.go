@@ -82,12 +82,12 @@ func (w *world) dumb() (*state, error) {
 	st := newState()
 	last := uint64(0)
 	for _, name := range names {
-		n, ok, err := linklog.Number(name, suffix)
+		n, ok, err := linklog.Number(name, wrappedSuffix)
 		if err != nil || !ok {
 			continue
 		}
 		b := w.m.Bytes("_twg/" + name)
-		e, err := decode(bytes.NewReader(b), int64(len(b)))
+		e, err := wrapper{}.Read(bytes.NewReader(b), int64(len(b)))
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
@@ -103,7 +103,7 @@ func (w *world) dumb() (*state, error) {
 		}
 		last = n
 	}
-	if last == 0 && len(names) > 0 && !linklog.IsTemp(names[len(names)-1]) {
+	if last == 0 && len(commits(names, wrappedSuffix)) > 0 {
 		return nil, fmt.Errorf("no checkpoint below %s", names[len(names)-1])
 	}
 	return st, nil

@@ -20,6 +20,7 @@ type key struct {
 // state is what the commits add up to. It is guarded by the log's lock.
 type state struct {
 	begun   bool // nextID is of a commit
+	final   bool // the log has ended
 	nextID  uint64
 	parts   map[key]*part
 	windows map[uint64]*sdk.RecoveryWindow
@@ -91,7 +92,7 @@ func (h holder) Apply(e *entry) error {
 	if st.begun && e.nextID < st.nextID {
 		return fmt.Errorf("it numbers windows from %d, and %d was given before", e.nextID, st.nextID-1)
 	}
-	st.begun, st.nextID = true, e.nextID
+	st.begun, st.final, st.nextID = true, e.final, e.nextID
 	for i := range e.parts {
 		st.add(&e.parts[i])
 	}
@@ -127,7 +128,7 @@ func (st *state) add(e *partEntry) {
 // whole is the state as a checkpoint.
 func (st *state) whole() *entry {
 	e := newEntry(st.nextID)
-	e.checkpoint = true
+	e.checkpoint, e.final = true, st.final
 	for k, p := range st.parts {
 		e.parts = append(e.parts, partEntry{key: k, held: p.set.Held(), void: p.set.Voids(), aside: p.setAside(), floor: p.floor})
 	}

@@ -22,6 +22,7 @@ type Store struct {
 	dir  disk.Dir
 	log  *linklog.Log[*entry]
 	st   *state
+	form form
 	lock io.Closer // this process is the directory's recovery host
 }
 
@@ -30,43 +31,20 @@ func New(open func() (disk.Dir, error)) *Store {
 	return &Store{open: open, every: linklog.CheckpointEvery}
 }
 
-// with calls f with the log open. What another process removed meanwhile is
-// no error: f is called again with what it left.
+// with calls f with the log open. What another process removed or converted
+// meanwhile is no error: f is called again with what it left.
 func (s *Store) with(ctx context.Context, op string, f func() error) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for again := false; ; again = true {
+	for tries := 3; ; tries-- {
 		err := s.use(ctx)
 		if err == nil {
 			err = f()
 		}
-		if err == nil || again || !errors.Is(err, linklog.ErrMoved) {
+		if err == nil || tries == 1 || !errors.Is(err, linklog.ErrMoved) {
 			return linklog.OpError(op, err)
 		}
 	}
-}
-
-// use opens the log unless it is open and sound.
-func (s *Store) use(ctx context.Context) error {
-	if s.log != nil && s.log.Broken() == nil {
-		return nil
-	}
-	dir, err := s.open()
-	if err != nil {
-		return err
-	}
-	st := newState()
-	l, err := linklog.Open(ctx, dir, holder{st})
-	if err != nil {
-		dir.Close()
-		return err
-	}
-	l.Every = s.every
-	if s.log != nil {
-		s.log.Close()
-	}
-	s.dir, s.log, s.st = dir, l, st
-	return nil
 }
 
 // Close releases the directory, and the place of its recovery host.
@@ -87,7 +65,13 @@ func (s *Store) Close() error {
 // read calls f with the newest state, which is durable.
 func (s *Store) read(ctx context.Context, op string, f func(*state)) error {
 	return s.with(ctx, op, func() error {
-		return s.log.Current(ctx, func() error { f(s.st); return nil })
+		return s.log.Current(ctx, func() error {
+			if s.st.final {
+				return errConverted
+			}
+			f(s.st)
+			return nil
+		})
 	})
 }
 
@@ -95,7 +79,13 @@ func (s *Store) read(ctx context.Context, op string, f func(*state)) error {
 // then has to begin anew.
 func (s *Store) change(ctx context.Context, op string, f func(*state, *entry) error) error {
 	return s.with(ctx, op, func() error {
+		if err := s.decide(); err != nil {
+			return err
+		}
 		err := s.log.Renew(ctx, func() (*linklog.Temp, *entry, error) {
+			if s.st.final {
+				return nil, nil, errConverted
+			}
 			e := newEntry(s.st.nextID)
 			if err := f(s.st, e); err != nil {
 				return nil, nil, err

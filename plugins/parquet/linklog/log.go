@@ -83,7 +83,7 @@ func (l *Log[C]) open(ctx context.Context) error {
 	if err := l.refresh(ctx); err != nil {
 		return err
 	}
-	if err := l.touch(); err != nil {
+	if err := l.probe(); err != nil {
 		return err
 	}
 	return l.syncDir()
@@ -168,16 +168,6 @@ func (l *Log[C]) damaged(n uint64, err error) error {
 func (l *Log[C]) missing(n, newest uint64) error {
 	return sdk.Errorf(sdk.KindFatal, "", "commit %d (%s) is missing, the newest is %d, and no checkpoint lies between them; restore the file from a backup, %s",
 		n, l.name(n), newest, l.codec.Repair())
-}
-
-// touch changes the directory, so that the fsync that follows cannot take an
-// earlier one's failure for done.
-func (l *Log[C]) touch() error {
-	t, err := l.Temp()
-	if err != nil {
-		return err
-	}
-	return t.Discard()
 }
 
 // OpError names the operation and keeps the kind.

@@ -32,7 +32,7 @@ type temps struct {
 // just then may take it for a dead one's; the next name has better luck.
 func (t *temps) Temp() (*Temp, error) {
 	for try := 0; ; try++ {
-		name := fmt.Sprintf("%s%s-%d%s", tempPrefix, t.writer, t.made.Add(1), tempSuffix)
+		name := t.nextName()
 		f, err := t.dir.Create(name)
 		if err == nil {
 			return &Temp{dir: t.dir, name: name, file: f}, nil
@@ -41,6 +41,10 @@ func (t *temps) Temp() (*Temp, error) {
 			return nil, err
 		}
 	}
+}
+
+func (t *temps) nextName() string {
+	return fmt.Sprintf("%s%s-%d%s", tempPrefix, t.writer, t.made.Add(1), tempSuffix)
 }
 
 // Write implements io.Writer.

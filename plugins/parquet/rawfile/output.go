@@ -4,6 +4,8 @@ import (
 	"bufio"
 	"io"
 
+	"github.com/parquet-go/parquet-go/format"
+
 	"github.com/twg-io/twg/plugins/parquet/footer"
 )
 
@@ -40,7 +42,10 @@ func (o *output) Write(b []byte) (int, error) {
 func (o *output) hold() { o.held = true }
 
 // seal writes the file's end.
-func (o *output) seal() error {
+func (o *output) seal() (err error) {
+	if o.tail, err = footer.Edit(o.tail, func(m *format.FileMetaData) { makePortable(m) }); err != nil {
+		return err
+	}
 	if err := footer.Seal(o.tail, o.bytes, o.crc); err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/parquet-go/parquet-go"
+	"github.com/parquet-go/parquet-go/format"
 
 	"github.com/twg-io/twg/sdk/coverage"
 	"github.com/twg-io/twg/sdk/frame"
@@ -23,15 +24,28 @@ func OpenFile(r io.ReaderAt, size int64) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	if got := len(pq.Metadata().Schema); got != len(wantElements) {
-		return nil, fmt.Errorf("it has %d elements in its schema, and raw files have %d", got, len(wantElements))
-	}
-	for i, e := range pq.Metadata().Schema {
-		if e.Name != wantElements[i] && i > 0 {
-			return nil, fmt.Errorf("column %d is %q, and raw files have %q there", i, e.Name, wantElements[i])
-		}
+	if err := checkColumns(pq.Metadata()); err != nil {
+		return nil, err
 	}
 	return &File{pq}, nil
+}
+
+// checkColumns refuses a file whose columns are not the raw ones.
+func checkColumns(meta *format.FileMetaData) error {
+	if got := len(meta.Schema); got != len(wantElements) {
+		return fmt.Errorf("it has %d elements in its schema, and raw files have %d", got, len(wantElements))
+	}
+	for i, e := range meta.Schema {
+		if e.Name != wantElements[i] && i > 0 {
+			return fmt.Errorf("column %d is %q, and raw files have %q there", i, e.Name, wantElements[i])
+		}
+	}
+	for i, group := range meta.RowGroups {
+		if got := len(group.Columns); got != numColumns {
+			return fmt.Errorf("row group %d has %d columns, and raw files have %d", i, got, numColumns)
+		}
+	}
+	return nil
 }
 
 // wantElements are the names in a raw file's schema; the first is the root's,

@@ -15,10 +15,10 @@ import (
 // by column; the struct says what the columns are, and reads them back.
 //
 // The types are plain on purpose: timestamp_ms may be any int64, which a
-// TIMESTAMP annotation would turn into an error of the reader, and a header's
-// name may be any bytes.
+// TIMESTAMP annotation would turn into an error of the reader, a header's
+// name may be any bytes, and Spark refuses a file with a UUID annotation.
 type Row struct {
-	ID          [16]byte `parquet:"_twg_record_id,uuid,plain"`
+	ID          [16]byte `parquet:"_twg_record_id,plain"`
 	Cluster     string   `parquet:"cluster,dict"`
 	Topic       string   `parquet:"topic,dict"`
 	Incarnation string   `parquet:"incarnation,dict"`

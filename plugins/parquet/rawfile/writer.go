@@ -50,7 +50,10 @@ type Writer struct {
 	groupBytes int64
 }
 
-var schema = parquet.SchemaOf(new(Row))
+var (
+	schema    = parquet.SchemaOf(new(Row))
+	createdBy = parquet.CreatedBy("twg", "1", "")
+)
 
 // NewWriter returns a writer; Reset begins its first file.
 func NewWriter(opt Options) *Writer {
@@ -65,7 +68,7 @@ func NewWriter(opt Options) *Writer {
 		parquet.SkipPageBounds("value"),
 		parquet.SkipPageBounds("headers", "list", "element", "name"),
 		parquet.SkipPageBounds("headers", "list", "element", "value"),
-		parquet.CreatedBy("twg", "1", ""))
+		createdBy)
 	return w
 }
 

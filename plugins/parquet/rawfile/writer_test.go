@@ -53,7 +53,7 @@ func finish(t testing.TB, w *Writer, out *bytes.Buffer) *parquet.File {
 // The schema is frozen; so is what a conservative reader must understand.
 func TestSchema(t *testing.T) {
 	const want = `message Row {
-	required fixed_len_byte_array(16) _twg_record_id (UUID);
+	required fixed_len_byte_array(16) _twg_record_id;
 	required binary cluster (STRING);
 	required binary topic (STRING);
 	required binary incarnation (STRING);

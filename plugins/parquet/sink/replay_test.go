@@ -289,7 +289,7 @@ func TestReplayReportsWhatIsDurable(t *testing.T) {
 
 // An error of the disk is not the file's.
 func TestReplayOverAFailingDisk(t *testing.T) {
-	for step := range 20 {
+	for step := range 30 {
 		m := disk.NewMem()
 		s := newSink(t, m, "")
 		ses := openSession(t, s, sdk.GranularityBatch)

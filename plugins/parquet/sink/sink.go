@@ -6,17 +6,20 @@ package sink
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"sync"
 
 	"github.com/twg-io/twg/plugins/parquet/dirlog"
 	"github.com/twg-io/twg/plugins/parquet/disk"
 	"github.com/twg-io/twg/plugins/parquet/lanes"
+	"github.com/twg-io/twg/plugins/parquet/repair"
 	"github.com/twg-io/twg/sdk"
 )
 
 // Sink implements sdk.Sink, sdk.Replayer and sdk.RecoveryStore.
 type Sink struct {
-	dial func(path string, create bool) (disk.Dir, error)
+	dial   func(path string, create bool) (disk.Dir, error)
+	warned sync.Once // of old files
 
 	mu     sync.Mutex // held while a log is opened
 	set    *Settings
@@ -65,6 +68,15 @@ func (s *Sink) open(ctx context.Context) (*dirlog.Log, Settings, error) {
 	return l, *s.set, nil
 }
 
+// warnOfOldFiles gives advice only: a file that it cannot read is reported by
+// whoever needs that file.
+func warnOfOldFiles(ctx context.Context, l *dirlog.Log) {
+	if needed, _ := repair.Needed(ctx, l); needed {
+		slog.Warn("the directory has files of an earlier twg that Spark and some other readers cannot open; they can be repaired while this host runs",
+			"command", "twg lake repair "+l.Path())
+	}
+}
+
 // Open implements sdk.Sink. It waits until the previous session's work has
 // been committed or aborted.
 func (s *Sink) Open(ctx context.Context, ses sdk.Session) (sdk.Writer, error) {
@@ -75,6 +87,7 @@ func (s *Sink) Open(ctx context.Context, ses sdk.Session) (sdk.Writer, error) {
 	if err != nil {
 		return nil, err
 	}
+	s.warned.Do(func() { warnOfOldFiles(ctx, l) })
 	w, err := newWriter(l, set, ses)
 	if err != nil {
 		return nil, err

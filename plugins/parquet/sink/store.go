@@ -17,9 +17,6 @@ var (
 	_ sdk.Replayer      = (*Sink)(nil)
 )
 
-// lanesDir is the directory in which the lanes besides raw are kept.
-const lanesDir = "_twg"
-
 // withLog calls f with the log. Where old commits were removed meanwhile the
 // log is opened again, and f is called again.
 func withLog[T any](ctx context.Context, s *Sink, f func(*dirlog.Log) (T, error)) (T, error) {
@@ -53,7 +50,7 @@ func (s *Sink) newLanes(path string) *lanes.Store {
 			return nil, err
 		}
 		defer dir.Close()
-		return dir.Sub(lanesDir)
+		return dir.Sub(lanes.Dir)
 	})
 }
 

@@ -1,0 +1,40 @@
+package linklog
+
+import (
+	"errors"
+	"io/fs"
+	"syscall"
+
+	"github.com/twg-io/twg/sdk"
+)
+
+// probe tries out, with an empty file, what a commit needs of the file system.
+// That also changes the directory, so that the fsync that follows cannot take an
+// earlier one's failure for done.
+func (l *Log[C]) probe() error {
+	t, err := l.Temp()
+	if errors.Is(err, errors.ErrUnsupported) {
+		return unsuitable("file locks (flock)", err)
+	}
+	if err != nil {
+		return err
+	}
+	return errors.Join(l.probeLink(t), t.Discard())
+}
+
+func (l *Log[C]) probeLink(t *Temp) error {
+	second := l.nextName()
+	err := l.dir.Link(t.name, second)
+	if errors.Is(err, errors.ErrUnsupported) || errors.Is(err, syscall.EPERM) || errors.Is(err, syscall.EMLINK) || errors.Is(err, syscall.EXDEV) {
+		return unsuitable("hard links", err)
+	}
+	removed := l.dir.Remove(second) // if that works so did the link, whatever it said
+	if errors.Is(removed, fs.ErrNotExist) {
+		return err
+	}
+	return removed
+}
+
+func unsuitable(missing string, err error) error {
+	return sdk.Errorf(sdk.KindFatal, "", "its file system has no %s, which twg needs to commit a file safely (%w); choose a directory on a local file system such as ext4 or XFS, not on FAT, exFAT or a mounted object store", missing, err)
+}

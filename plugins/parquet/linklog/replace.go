@@ -1,0 +1,46 @@
+package linklog
+
+import (
+	"errors"
+	"io"
+	"io/fs"
+)
+
+// Replace puts another file, which must say the same, in the place of commit n.
+// A crash leaves the one or the other. fs.ErrNotExist: the commit was removed.
+func (l *Log[C]) Replace(n uint64, content io.Reader) error {
+	t, err := l.Temp()
+	if err != nil {
+		return err
+	}
+	defer t.Discard()
+	if _, err := io.Copy(t, content); err != nil {
+		return err
+	}
+	if err := t.Sync(); err != nil {
+		return err
+	}
+	if err := l.dir.Replace(t.name, l.name(n)); err != nil {
+		return err
+	}
+	return l.lockAndSync()
+}
+
+// Mark durably puts an empty file beside the commits, unless it is there.
+func (l *Log[C]) Mark(name string) error {
+	t, err := l.Temp()
+	if err != nil {
+		return err
+	}
+	defer t.Discard()
+	if err := l.dir.Link(t.name, name); err != nil && !errors.Is(err, fs.ErrExist) {
+		return err
+	}
+	return l.lockAndSync()
+}
+
+func (l *Log[C]) lockAndSync() error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.syncDir()
+}
