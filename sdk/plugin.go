@@ -131,6 +131,9 @@ type Capabilities struct {
 	// Memory is what the process takes at most. Zero: not said, and the host
 	// assumes something.
 	Memory Memory
+	// GivesUp are the safeguards that the settings of a source or sink turn off, for
+	// twg plan: each names its setting and says what may be lost.
+	GivesUp []string
 }
 
 // FlushesLater reports that receipts of such a sink promise nothing, and that

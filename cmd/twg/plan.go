@@ -109,6 +109,9 @@ func makePlan(f *checkedFile) (plan, error) {
 				s.Targets[i] = f.config.Secrets.Hide(t)
 			}
 		}
+		for i, text := range pp.OptOuts {
+			pp.OptOuts[i] = f.config.Secrets.Hide(text)
+		}
 		out.Pipelines = append(out.Pipelines, pp)
 	}
 	return out, nil

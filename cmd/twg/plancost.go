@@ -145,6 +145,22 @@ func optOuts(p *checkedPipeline) []string {
 			out = append(out, notDurable(p, s))
 		}
 	}
+	return append(out, pluginOptOuts(p)...)
+}
+
+// pluginOptOuts lists what the plugins say that their settings give up.
+func pluginOptOuts(p *checkedPipeline) (out []string) {
+	add := func(name string, plugin *checkedPlugin) {
+		for _, text := range plugin.caps.GivesUp {
+			out = append(out, fmt.Sprintf("%q, %s", name, text))
+		}
+	}
+	if p.source != nil {
+		add(p.source.name, p.source)
+	}
+	for _, s := range p.sinks {
+		add(s.Name, s.plugin)
+	}
 	return out
 }
 

@@ -1085,7 +1085,9 @@ type Capabilities struct {
 	Memory *Memory `protobuf:"bytes,18,opt,name=memory,proto3" json:"memory,omitempty"`
 	// Of a sink with an offset store: while it does not gate, Coverage of the lane
 	// without a name ("") says what its target holds now.
-	OwnCoverage   bool `protobuf:"varint,19,opt,name=own_coverage,json=ownCoverage,proto3" json:"own_coverage,omitempty"`
+	OwnCoverage bool `protobuf:"varint,19,opt,name=own_coverage,json=ownCoverage,proto3" json:"own_coverage,omitempty"`
+	// For people: the safeguards that these settings turn off.
+	GivesUp       []string `protobuf:"bytes,20,rep,name=gives_up,json=givesUp,proto3" json:"gives_up,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1251,6 +1253,13 @@ func (x *Capabilities) GetOwnCoverage() bool {
 		return x.OwnCoverage
 	}
 	return false
+}
+
+func (x *Capabilities) GetGivesUp() []string {
+	if x != nil {
+		return x.GivesUp
+	}
+	return nil
 }
 
 // Memory that a plugin's process takes besides what any such process does, as
@@ -7043,7 +7052,7 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x11ConfigureResponse\x128\n" +
 	"\fcapabilities\x18\x01 \x01(\v2\x14.twg.v1.CapabilitiesR\fcapabilities\x124\n" +
 	"\vdiagnostics\x18\x02 \x03(\v2\x12.twg.v1.DiagnosticR\vdiagnostics\x12\x1a\n" +
-	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\x8f\x05\n" +
+	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\xaa\x05\n" +
 	"\fCapabilities\x122\n" +
 	"\bposition\x18\x01 \x01(\x0e2\x16.twg.v1.PositionRegimeR\bposition\x12&\n" +
 	"\x06origin\x18\x02 \x01(\x0e2\x0e.twg.v1.OriginR\x06origin\x12\x18\n" +
@@ -7069,7 +7078,8 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\rdurable_flush\x18\x10 \x01(\bR\fdurableFlush\x12+\n" +
 	"\x11canonical_targets\x18\x11 \x03(\tR\x10canonicalTargets\x12&\n" +
 	"\x06memory\x18\x12 \x01(\v2\x0e.twg.v1.MemoryR\x06memory\x12!\n" +
-	"\fown_coverage\x18\x13 \x01(\bR\vownCoverage\"\x89\x01\n" +
+	"\fown_coverage\x18\x13 \x01(\bR\vownCoverage\x12\x19\n" +
+	"\bgives_up\x18\x14 \x03(\tR\agivesUp\"\x89\x01\n" +
 	"\x06Memory\x12\x1f\n" +
 	"\vusual_bytes\x18\x01 \x01(\x03R\n" +
 	"usualBytes\x12#\n" +
