@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs what the tests need besides Go, where it is missing: Python that can make a
 # virtual environment, which takes pip; a C compiler, without which there is no
-# race detector; for a real Kafka Java 17 and Maven; a real PostgreSQL.
+# race detector; for a real Kafka Java 17 and Maven; a real PostgreSQL and PgBouncer.
 set -euo pipefail
 
 missing() {
@@ -11,6 +11,7 @@ missing() {
   command -v systemd-analyze >/dev/null || echo systemd # lints the unit
   command -v mvn >/dev/null || echo maven
   command -v initdb >/dev/null || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || echo postgresql
+  command -v pgbouncer >/dev/null || [ -x /usr/sbin/pgbouncer ] || echo pgbouncer
 }
 
 java_is_new() {

@@ -5,14 +5,17 @@ package pgdial
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/twg-io/twg/plugins/postgres/trouble"
+	"github.com/twg-io/twg/sdk"
 )
 
 // Options bound what a connection may take.
@@ -23,6 +26,11 @@ type Options struct {
 	// together.
 	MaxBackoff time.Duration
 	Patience   time.Duration
+	// RefusalPatience is how long the server may go on refusing the login, over
+	// any number of calls, before that is fatal. Zero: for ever.
+	RefusalPatience time.Duration
+	// DurableWithoutFsync accepts a server that runs with fsync = off.
+	DurableWithoutFsync bool
 	// StatementTimeout ends a statement at the server. Zero: none.
 	StatementTimeout time.Duration
 	// Bound ends Connect in any case, also in the middle of an attempt. Zero:
@@ -32,41 +40,25 @@ type Options struct {
 
 // Dialer opens connections to one database. It may be used from any goroutine.
 type Dialer struct {
-	cfg *pgx.ConnConfig
-	opt Options
+	dsn     dsn
+	cfg     *pgx.ConnConfig // as it was read first, for naming the database
+	opt     Options
+	trouble *trouble.Tracker
+	// sessionPool is set once a pooler was found to be in session mode.
+	sessionPool *atomic.Bool
 }
-
-var errDSN = errors.New(`it is neither a URL such as "postgres://user:password@host:5432/database?sslmode=verify-full" nor a list such as "host=h port=5432 dbname=d user=u", or it names a file that cannot be read`)
 
 // New reads a DSN. Its error does not repeat it: there may be a password.
-func New(dsn string, opt Options) (*Dialer, error) {
-	cfg, err := pgx.ParseConfig(dsn)
+func New(text string, opt Options) (*Dialer, error) {
+	dsn, err := readDSN(text)
 	if err != nil {
-		return nil, errDSN
+		return nil, err
 	}
-	cfg.ConnectTimeout = opt.ConnectTimeout
-	cfg.ValidateConnect = pgconn.ValidateConnectTargetSessionAttrsReadWrite
-	cfg.OnNotice = func(*pgconn.PgConn, *pgconn.Notice) {}
-	setParams(cfg.RuntimeParams, opt)
-	return &Dialer{cfg, opt}, nil
-}
-
-// setParams sets what the session's guarantee rests on, whatever role and
-// database have as defaults. The idle timeout and the keepalives are for
-// backends whose client has vanished without a word.
-func setParams(p map[string]string, opt Options) {
-	if p["synchronous_commit"] != "remote_apply" { // that is on, and more
-		p["synchronous_commit"] = "on"
+	cfg, err := dsn.config()
+	if err != nil {
+		return nil, err
 	}
-	p["client_encoding"] = "UTF8"
-	p["statement_timeout"] = strconv.FormatInt(opt.StatementTimeout.Milliseconds(), 10)
-	p["idle_in_transaction_session_timeout"] = "60000"
-	p["tcp_keepalives_idle"] = "30"
-	p["tcp_keepalives_interval"] = "10"
-	p["tcp_keepalives_count"] = "3"
-	if p["application_name"] == "" {
-		p["application_name"] = "twg"
-	}
+	return &Dialer{dsn, cfg, opt, trouble.New("connect", opt.RefusalPatience), new(atomic.Bool)}, nil
 }
 
 // Target is the database's name, for people.
@@ -77,9 +69,9 @@ func (d *Dialer) Target() string {
 // Within returns a dialer like d whose Connect takes at most bound. Zero: as
 // long as d's.
 func (d *Dialer) Within(bound time.Duration) *Dialer {
-	opt := d.opt
-	opt.Bound = bound
-	return &Dialer{d.cfg, opt}
+	out := *d
+	out.opt.Bound = bound
+	return &out
 }
 
 // Connect opens a connection. It tries again with a growing pause, until ctx
@@ -91,38 +83,54 @@ func (d *Dialer) Connect(ctx context.Context) (*pgx.Conn, error) {
 		defer cancel()
 	}
 	began := time.Now()
+	var last error
 	for pause := 50 * time.Millisecond; ; pause = min(2*pause, d.opt.MaxBackoff) {
 		conn, err := d.once(ctx)
 		if err == nil {
+			d.trouble.Done()
 			return conn, nil
 		}
-		if _, wrong := errors.AsType[*unfit](err); wrong || time.Since(began)+pause > d.opt.Patience {
-			return nil, d.explain(err)
+		if last == nil || ctx.Err() == nil { // an attempt that was cut short says less than the one before
+			last = d.trouble.Wait(d.explain(err))
+		}
+		if sdk.KindOf(last) == sdk.KindFatal || time.Since(began)+pause > d.opt.Patience {
+			return nil, last
 		}
 		select {
 		case <-time.After(pause):
 		case <-ctx.Done():
-			return nil, d.explain(fmt.Errorf("%w: %w", context.Cause(ctx), err))
+			return nil, fmt.Errorf("%w: %w", context.Cause(ctx), last)
 		}
 	}
 }
 
 func (d *Dialer) once(ctx context.Context) (*pgx.Conn, error) {
-	conn, err := pgx.ConnectConfig(ctx, d.cfg.Copy())
+	conn, err := d.login(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if err := check(ctx, conn); err != nil {
+	if err := d.setUp(ctx, conn); err != nil {
 		Discard(conn)
 		return nil, err
 	}
 	return conn, nil
 }
 
-// explain names the database and leaves out what a driver's error repeats of
-// the DSN.
-func (d *Dialer) explain(err error) error {
-	return fmt.Errorf("connect to %s: %w", d.Target(), err)
+// login reads the DSN's files anew, so that renewed certificates and passwords
+// take effect. Of its own it sends only startup parameters that poolers accept.
+func (d *Dialer) login(ctx context.Context) (*pgx.Conn, error) {
+	cfg, err := d.dsn.config()
+	if err != nil {
+		return nil, err
+	}
+	cfg.ConnectTimeout = d.opt.ConnectTimeout
+	cfg.ValidateConnect = pgconn.ValidateConnectTargetSessionAttrsReadWrite
+	delete(cfg.RuntimeParams, "synchronous_commit")
+	cfg.RuntimeParams["client_encoding"] = "UTF8"
+	if cfg.RuntimeParams["application_name"] == "" {
+		cfg.RuntimeParams["application_name"] = "twg"
+	}
+	return pgx.ConnectConfig(ctx, cfg)
 }
 
 // Discard ends a connection without waiting for the server.

@@ -19,9 +19,8 @@ func TestWhatASessionRestsOnIsSet(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		p := d.cfg.RuntimeParams
-		if p["synchronous_commit"] != want || p["statement_timeout"] != "1500" || p["application_name"] != "twg" {
-			t.Errorf("%s: %v", dsn, p)
+		if got := d.settings(); !strings.Contains(got, "synchronous_commit = "+want+";") || !strings.Contains(got, "statement_timeout = 1500;") {
+			t.Errorf("%s: %s", dsn, got)
 		}
 		if d.Target() != "h:5432/d" {
 			t.Errorf("%s: target %s", dsn, d.Target())

@@ -57,16 +57,23 @@ func TestSynchronousCommitIsOn(t *testing.T) {
 	}
 }
 
-func TestAServerThatDoesNotSyncIsRefused(t *testing.T) {
+func TestAServerThatDoesNotSyncHasToBeDeclared(t *testing.T) {
 	s := start(t, map[string]string{"fsync": "off"})
 	began := time.Now()
 	_, err := connect(t, s.DSN(""))
-	if sdk.KindOf(err) != sdk.KindFatal || !strings.Contains(err.Error(), "fsync = off") {
+	if sdk.KindOf(err) != sdk.KindFatal || !strings.Contains(err.Error(), "set durable_without_fsync") {
 		t.Errorf("%v, want a fatal error that names fsync", err)
 	}
 	if d := time.Since(began); d > options.Patience {
 		t.Errorf("refused after %v: there is nothing to wait for", d)
 	}
+	declared := options
+	declared.DurableWithoutFsync = true
+	d, err := New(s.DSN(""), declared)
+	must(t, err)
+	conn, err := d.Connect(t.Context())
+	must(t, err)
+	Discard(conn)
 }
 
 // A server that comes up while attempts are made is found.

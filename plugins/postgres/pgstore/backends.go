@@ -31,7 +31,7 @@ func (st *Store) evict(ctx context.Context, conn *pgx.Conn, keep [16]byte, ids [
 		var left int32
 		err := conn.QueryRow(ctx, st.t.expand(`select count(pg_terminate_backend(x.pid)), coalesce(min(x.pid), 0) from (select distinct b.pid from {backends} b
 			join pg_stat_activity a on a.pid = b.pid and a.backend_start = b.started
-			where b.stream = any($1) and b.session <> $2 and b.pid <> pg_backend_pid()) x`), ids, keep).Scan(&told, &left)
+			where b.stream = any($1) and b.session <> $2 and b.pid <> pg_backend_pid() and `+stillInSession+`) x`), ids, keep).Scan(&told, &left)
 		if err != nil {
 			return fmt.Errorf("end the backends of an older owner: %w", err)
 		}
@@ -88,6 +88,9 @@ func fencedIDs(states map[Claim]*State) (ids []streamID) {
 }
 
 func (st *Store) register(ctx context.Context, tx pgx.Tx, session [16]byte, claims []Claim) (map[Claim]*State, map[Claim]string, error) {
+	if err := enterSession(ctx, tx, session); err != nil {
+		return nil, nil, err
+	}
 	var streams, open []sdk.Stream
 	for _, c := range claims {
 		streams = append(streams, c.Stream)

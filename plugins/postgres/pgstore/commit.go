@@ -21,6 +21,7 @@ const (
 	wordMoved  = "twg: coverage moved"
 	// wordReplaced: the table has other files than when it was opened.
 	wordReplaced = "twg: table replaced"
+	wordUnsynced = "twg: not synchronous"
 )
 
 // ErrFenced: an epoch is not its stream's current one. ErrMoved: the coverage
@@ -30,6 +31,7 @@ var (
 	ErrMoved  = errors.New("the coverage is not what it was when it was read")
 
 	errReplaced = errors.New("the table was truncated, rewritten or replaced since the session began; it has to be checked again")
+	errUnsynced = sdk.Errorf(sdk.KindFatal, "", "synchronous_commit is no longer on, so the commit would not be durable: a trigger changes it, or a connection pooler is not in session mode")
 )
 
 // Commit brings changes into the open transaction, checks the epochs of all of
@@ -88,6 +90,8 @@ func (st *Store) explain(err error) error {
 		return ErrMoved
 	case pg.Code == "22P02" && strings.Contains(pg.Message, wordReplaced):
 		return errReplaced
+	case pg.Code == "22P02" && strings.Contains(pg.Message, wordUnsynced):
+		return errUnsynced
 	case pg.Code == "23505" && pg.TableName == "coverage" && strings.Contains(st.t.coverage, pgx.Identifier{pg.SchemaName, pg.TableName}.Sanitize()):
 		return ErrMoved
 	}
@@ -131,6 +135,7 @@ func (st *Store) queueCheck(b *pgx.Batch, changes []*Change) {
 			when (select count(*) from {coverage} c join unnest($4::uuid[], $5::bigint[], $6::bigint[]) w (stream, from_position, next_position) using (stream, from_position, next_position)
 				where c.lane = 'raw' and c.reason = '') <> cardinality($4) then '`+wordMoved+`'
 			when pg_relation_filenode($7::oid::regclass)::bigint is distinct from nullif($8::bigint, 0) then '`+wordReplaced+`'
+			when current_setting('synchronous_commit') not in ('on', 'remote_apply') then '`+wordUnsynced+`'
 			else '1' end)::integer`), e.ids, e.numbers, e.tokens, covered, from, next, st.table.OID, st.table.File, useEpoch)
 }
 

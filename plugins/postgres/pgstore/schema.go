@@ -30,7 +30,6 @@ func newTables(schema string) tables {
 // says ends with the server's processes. There are no foreign keys, because
 // each would cost a look-up a row.
 const makeTwo = `
-create schema if not exists {schema};
 create table if not exists {layout} (version integer not null);
 create table if not exists {targets} (
 	target text primary key,
@@ -80,7 +79,8 @@ insert into {layout} select 2 where not exists (select from {layout});
 // What layout 3 adds. Raw coverage is stored as in layout 2: what is below a
 // stream's raw floor was pruned, whatever coverage says, so that pruning
 // changes one row and gets in no writer's way. Windows have their target, too,
-// so that a claim is a walk along one index.
+// so that a claim is a walk along one index. layout has no key, and without a
+// replica identity a publication for all tables would forbid updating it.
 const makeThree = `
 alter table {streams} add column if not exists raw_floor bigint not null default 0 check (raw_floor >= 0);
 comment on column {streams}.raw_floor is 'positions below it were pruned from the raw table, whatever coverage says';
@@ -107,11 +107,12 @@ create table if not exists {windows} (
 );
 create index if not exists windows_by_claims on {windows} (target, lane, fence, id);
 create index if not exists windows_by_position on {windows} (stream, lane, from_position);
+alter table {layout} replica identity full;
 update {layout} set version = 3 where version < 3;
 `
 
 func (t tables) expand(sql string) string {
-	return strings.NewReplacer("{schema}", t.schema, "{layout}", t.layout, "{targets}", t.targets, "{streams}", t.streams,
+	return strings.NewReplacer("{layout}", t.layout, "{targets}", t.targets, "{streams}", t.streams,
 		"{coverage}", t.coverage, "{cursors}", t.cursors, "{backends}", t.backends, "{floors}", t.floors, "{windows}", t.windows).Replace(sql)
 }
 

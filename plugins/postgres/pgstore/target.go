@@ -2,11 +2,8 @@ package pgstore
 
 import (
 	"context"
-	"strings"
 
 	"github.com/jackc/pgx/v5"
-
-	"github.com/twg-io/twg/sdk"
 )
 
 // checkTarget makes sure that the coverage is about this very table. One that
@@ -31,6 +28,12 @@ func (st *Store) checkTarget(ctx context.Context, tx pgx.Tx) error {
 	if err != nil {
 		return err
 	}
+	if empty && file == emptiedOnPurpose {
+		if err := st.pruneAll(ctx, tx); err != nil {
+			return err
+		}
+		holds = false
+	}
 	if gone := empty || known && oid != st.table.OID; gone && holds {
 		return st.replaced(empty)
 	} else if gone { // a secondary's: the host sees from what is left that it is to be filled again
@@ -42,17 +45,3 @@ func (st *Store) checkTarget(ctx context.Context, tx pgx.Tx) error {
 		st.target, st.table.OID, st.table.File)
 	return err
 }
-
-func (st *Store) replaced(empty bool) error {
-	what := "is another table than the one that coverage was kept for (it was dropped and made again, or restored from a dump)"
-	forget := ""
-	if empty {
-		what = "is empty"
-	} else {
-		forget = "; if it does hold what coverage says: delete from " + st.t.targets + " where target = " + literal(st.target)
-	}
-	return sdk.Errorf(sdk.KindFatal, "", "table %s %s, so that what it held would be skipped. Restore it; or, to have everything read from the source again: delete from %s where stream in (select id from %s where target = %s)%s",
-		st.target, what, st.t.coverage, st.t.streams, literal(st.target), forget)
-}
-
-func literal(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }

@@ -32,6 +32,9 @@ func (st *Store) upgrade(ctx context.Context, conn *pgx.Conn) error {
 		sql := makeThree
 		if have == 0 {
 			sql = makeTwo + makeThree
+			if err := st.makeSchema(ctx, tx); err != nil {
+				return err
+			}
 		}
 		_, err := tx.Exec(ctx, fmt.Sprintf("set local lock_timeout = %d;", upgradeWait.Milliseconds())+st.t.expand(sql), pgx.QueryExecModeSimpleProtocol)
 		return err
@@ -40,6 +43,19 @@ func (st *Store) upgrade(ctx context.Context, conn *pgx.Conn) error {
 		return sdk.Errorf(sdk.KindFatal, "", "its tables have layout %d, this program needs layout %d, and the role may not change them: let their owner start this program once, or run what docs/plugins/postgres.md has under \"Layouts\": %w", have, layout, err)
 	}
 	return err
+}
+
+// makeSchema looks first: "create schema if not exists" takes the privilege to
+// create one even if it exists.
+func (st *Store) makeSchema(ctx context.Context, q querier) error {
+	var exists bool
+	if err := q.QueryRow(ctx, "select to_regnamespace($1) is not null", st.t.schema).Scan(&exists); err != nil || exists {
+		return err
+	}
+	if _, err := q.Exec(ctx, "create schema "+st.t.schema); err != nil {
+		return fmt.Errorf("create the schema: %w", err)
+	}
+	return nil
 }
 
 // version is the layout of the tables that are there; 0: some are missing, 1:

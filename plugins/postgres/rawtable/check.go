@@ -21,8 +21,8 @@ var types = map[string]string{
 func describe(ctx context.Context, conn *pgx.Conn, oid uint32) (*Table, error) {
 	t := &Table{OID: oid, name: make(pgx.Identifier, 2)}
 	var kind, persistence string
-	err := conn.QueryRow(ctx, "select n.nspname, c.relname, c.relkind::text, c.relpersistence::text, coalesce(pg_relation_filenode(c.oid)::bigint, 0) from pg_class c join pg_namespace n on n.oid = c.relnamespace where c.oid = $1", oid).
-		Scan(&t.name[0], &t.name[1], &kind, &persistence, &t.File)
+	err := conn.QueryRow(ctx, "select n.nspname, c.relname, c.relkind::text, c.relpersistence::text, coalesce(pg_relation_filenode(c.oid)::bigint, 0), row_security_active(c.oid) from pg_class c join pg_namespace n on n.oid = c.relnamespace where c.oid = $1", oid).
+		Scan(&t.name[0], &t.name[1], &kind, &persistence, &t.File, &t.RowSecurity)
 	if err != nil {
 		return nil, err
 	}
@@ -33,7 +33,7 @@ func describe(ctx context.Context, conn *pgx.Conn, oid uint32) (*Table, error) {
 	case persistence == "t":
 		return nil, sdk.Errorf(sdk.KindFatal, "", "it is temporary: its rows end with the connection")
 	}
-	for _, f := range []func(context.Context, *pgx.Conn, uint32) error{checkLogged, checkColumns, checkKey} {
+	for _, f := range []func(context.Context, *pgx.Conn, uint32) error{checkLogged, checkColumns, checkKey, checkPolicies} {
 		if err := f(ctx, conn, oid); err != nil {
 			return nil, err
 		}

@@ -20,6 +20,8 @@ type Table struct {
 	// pg_relation_filenode; 0 for a partitioned table, which has none.
 	OID  uint32
 	File int64
+	// RowSecurity says that policies apply to our role, which rules out COPY.
+	RowSecurity bool
 
 	name pgx.Identifier // schema and table
 	sql  string         // the same, quoted

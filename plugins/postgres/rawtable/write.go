@@ -73,8 +73,10 @@ type Refused struct {
 }
 
 const (
-	stage    = "pg_temp.twg_stage"
-	stageSQL = "create temporary table if not exists twg_stage on commit delete rows as select %s from %s with no data"
+	stage = "pg_temp.twg_stage"
+	// It ends with its transaction. Autovacuum cannot reach a temporary table, so
+	// one that lasted would hold back the oldest transaction id of the whole server.
+	stageSQL = "create temporary table twg_stage on commit drop as select %s from %s with no data"
 )
 
 // Stage opens a transaction and brings rows into it that may be there already,

@@ -8,6 +8,7 @@ import (
 	"github.com/twg-io/twg/plugins/postgres/pgdial"
 	"github.com/twg-io/twg/plugins/postgres/pgstore"
 	"github.com/twg-io/twg/plugins/postgres/rawtable"
+	"github.com/twg-io/twg/plugins/postgres/trouble"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -25,10 +26,13 @@ type lane struct {
 	// staged transactions are still to go through the temporary table: where
 	// rows were there already, the next ones will probably be as well.
 	staged int
+	// failures counts the transactions that failed since the last commit.
+	failures int
+	trouble  *trouble.Tracker
 }
 
-func newLane(w *writer, cfg *config, o *opened) *lane {
-	l := &lane{w: w, cfg: cfg, db: o, out: o.table.NewWriter(o.conn), states: map[pgstore.Claim]*pgstore.State{}}
+func newLane(w *writer, cfg *config, o *opened, t *trouble.Tracker) *lane {
+	l := &lane{w: w, cfg: cfg, db: o, trouble: t, out: o.table.NewWriter(o.conn), states: map[pgstore.Claim]*pgstore.State{}}
 	l.lim = limits{rows: cfg.set.MaxTxRows, bytes: int64(cfg.set.MaxTxBytes), linger: cfg.set.Linger}
 	if w.ses.Granularity == sdk.GranularityRecord {
 		l.lim.linger = 0
@@ -49,10 +53,14 @@ func (l *lane) run(ctx context.Context) {
 			return
 		}
 		if err := l.write(ctx, jobs); err != nil {
-			l.w.fail(fmt.Errorf("write to %s at %s: %w", l.db.table.Name(), l.cfg.dial.Target(), err))
+			l.w.fail(l.about(l.trouble.Note(err)))
 			return
 		}
 	}
+}
+
+func (l *lane) about(err error) error {
+	return fmt.Errorf("write to %s at %s: %w", l.db.table.Name(), l.cfg.dial.Target(), advise(err))
 }
 
 // claim makes sure that every span's stream is claimed under its epoch, and

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/jackc/pgx/v5/pgproto3"
 )
 
 // proxy stands between a sink and its server, and does harm at a message.
@@ -27,8 +29,10 @@ type proxy struct {
 	// freezeAfter stops the client's bytes, but not the connection, after this
 	// many of them in one connection; 0: never.
 	freezeAfter int
-	cuts        int
-	thaw        chan struct{}
+	// errorCode replaces the server's errors by one of this SQLSTATE.
+	errorCode string
+	cuts      int
+	thaw      chan struct{}
 }
 
 func newProxy(t *testing.T, server string) *proxy {
@@ -126,10 +130,19 @@ func (p *proxy) toClient(client, server net.Conn) {
 			server.Close()
 			return
 		}
-		if _, err := client.Write(append(head[:], body...)); err != nil {
+		if _, err := client.Write(p.forge(append(head[:], body...))); err != nil {
 			return
 		}
 	}
+}
+
+func (p *proxy) forge(message []byte) []byte {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if message[0] == 'E' && p.errorCode != "" {
+		message, _ = (&pgproto3.ErrorResponse{Severity: "ERROR", Code: p.errorCode, Message: "forged"}).Encode(nil)
+	}
+	return message
 }
 
 func (p *proxy) cut(tag string) bool {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/twg-io/twg/plugins/postgres/pgdial"
+	"github.com/twg-io/twg/plugins/postgres/rawtable"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -79,5 +80,10 @@ func (s *Sink) Prune(ctx context.Context, p []sdk.Prune, dryRun bool) ([]sdk.Pru
 		return nil, err
 	}
 	defer pgdial.Discard(o.conn)
-	return o.store.Prune(ctx, o.conn, p, dryRun)
+	defer cfg.dial.Watch(ctx, o.conn)()
+	if err := o.table.CheckAllRows(ctx, o.conn, rawtable.Select, rawtable.Delete); err != nil {
+		return nil, err
+	}
+	pruned, err := o.store.Prune(ctx, o.conn, p, dryRun)
+	return pruned, advise(err)
 }

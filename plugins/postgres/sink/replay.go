@@ -11,6 +11,7 @@ import (
 	"github.com/twg-io/twg/internal/faultpoint"
 	"github.com/twg-io/twg/plugins/postgres/pgdial"
 	"github.com/twg-io/twg/plugins/postgres/rawread"
+	"github.com/twg-io/twg/plugins/postgres/rawtable"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -50,7 +51,9 @@ func (s *Sink) Replay(ctx context.Context, w sdk.Window, f func(*sdk.Batch) erro
 			return nil, err
 		}
 	}
+	unwatch := cfg.dial.Watch(ctx, o.conn)
 	read, err := o.replay(ctx, s.stall, w, f)
+	unwatch()
 	if err != nil {
 		pgdial.Discard(o.conn)
 		return nil, fmt.Errorf("replay [%d,%d) of %s: %w", w.From, w.Next, w.Stream, err)
@@ -62,6 +65,9 @@ func (s *Sink) Replay(ctx context.Context, w sdk.Window, f func(*sdk.Batch) erro
 // replay reads coverage and rows in one snapshot: what is read is what was held
 // at that moment, also while rows are written and pruned.
 func (o *opened) replay(ctx context.Context, stall time.Duration, w sdk.Window, f func(*sdk.Batch) error) (read []sdk.Span, err error) {
+	if err := o.table.CheckAllRows(ctx, o.conn, rawtable.Select); err != nil {
+		return nil, err
+	}
 	snapshot := pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly}
 	err = pgx.BeginTxFunc(ctx, o.conn, snapshot, func(tx pgx.Tx) error {
 		held, err := o.store.HeldWithin(ctx, tx, w)

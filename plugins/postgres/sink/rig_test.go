@@ -5,6 +5,7 @@ package sink
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"os"
 	"slices"
 	"strings"
@@ -33,6 +34,7 @@ var (
 var shared *postgres.Server
 
 func TestMain(m *testing.M) {
+	slog.SetDefault(slog.New(&waits))
 	var err error
 	if shared, err = postgres.Start(context.Background(), postgres.Config{}); err != nil {
 		fmt.Fprintln(os.Stderr, err)

@@ -23,8 +23,11 @@ type Settings struct {
 	Linger           time.Duration `twg:"linger" default:"5ms" doc:"how long a transaction that is not full waits for more" validate:"min=0s,max=10s"`
 	StatementTimeout time.Duration `twg:"statement_timeout" default:"5m" doc:"the server ends a statement that takes longer, and it is tried again; 0s: never" validate:"min=0s"`
 	ConnectTimeout   time.Duration `twg:"connect_timeout" default:"5s" doc:"bounds one attempt to connect" validate:"min=10ms"`
-	MaxBackoff       time.Duration `twg:"max_backoff" default:"2s" doc:"attempts to connect follow each other after pauses that grow up to this" validate:"min=50ms"`
+	MaxBackoff       time.Duration `twg:"max_backoff" default:"2s" doc:"the pauses between attempts to connect or to write grow up to this" validate:"min=50ms"`
 	ConnectPatience  time.Duration `twg:"connect_patience" default:"15s" doc:"after this long without a connection the session fails, and the host opens another one" validate:"min=0s"`
+	RefusalPatience  time.Duration `twg:"refusal_patience" default:"5m" doc:"how long a refused login, a missing privilege or a missing table is tried again before the sink gives up; 0s: without end" validate:"min=0s"`
+
+	DurableWithoutFsync bool `twg:"durable_without_fsync" default:"false" doc:"accept a server with fsync = off, because it makes commits durable in another way, as Neon does"`
 }
 
 // capabilities are what the sink can do with any valid settings.
@@ -37,11 +40,19 @@ func (s Settings) capabilities(dial *pgdial.Dialer, name pgx.Identifier) sdk.Cap
 		Fencing:     true,
 		Idempotent:  true,
 		Shapes:      []sdk.Shape{sdk.ShapeRaw},
-		Targets:     []string{"table " + s.Table + " at " + dial.Target()},
+		Targets:     []string{s.target(dial)},
 
 		CanonicalTargets: canonical(dial, name),
 		Memory:           s.memory(),
 	}
+}
+
+func (s Settings) target(dial *pgdial.Dialer) string {
+	out := "table " + s.Table + " at " + dial.Target()
+	if s.DurableWithoutFsync {
+		out += " (declared durable without fsync)"
+	}
+	return out
 }
 
 // canonical is the table at each server that the DSN leads to.
@@ -57,7 +68,8 @@ func canonical(dial *pgdial.Dialer, name pgx.Identifier) []string {
 }
 
 func (s Settings) dialOptions() pgdial.Options {
-	return pgdial.Options{ConnectTimeout: s.ConnectTimeout, MaxBackoff: s.MaxBackoff, Patience: s.ConnectPatience, StatementTimeout: s.StatementTimeout}
+	return pgdial.Options{ConnectTimeout: s.ConnectTimeout, MaxBackoff: s.MaxBackoff, Patience: s.ConnectPatience, StatementTimeout: s.StatementTimeout,
+		RefusalPatience: s.RefusalPatience, DurableWithoutFsync: s.DurableWithoutFsync}
 }
 
 // Configure implements sdk.Plugin. It opens no connection.
@@ -69,7 +81,7 @@ func (s *Sink) Configure(in sdk.Settings) (sdk.Capabilities, sdk.Diagnostics) {
 	}
 	dial, err := pgdial.New(set.DSN, set.dialOptions())
 	if err != nil {
-		diags.Errorf("dsn", "The DSN cannot be read", "As it is, "+err.Error()+".")
+		diags.Errorf("dsn", "The DSN cannot be read", "Correct it: "+err.Error()+".")
 	}
 	name, err := rawtable.ParseName(set.Table)
 	if err != nil {
@@ -83,6 +95,6 @@ func (s *Sink) Configure(in sdk.Settings) (sdk.Capabilities, sdk.Diagnostics) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.cfg = &config{set, dial, name}
+	s.cfg = &config{set, dial, name, newTroubles(set)}
 	return set.capabilities(dial, name), diags
 }

@@ -5,7 +5,6 @@ package sink
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"sync"
@@ -32,9 +31,10 @@ type Sink struct {
 
 // config is what Configure has accepted.
 type config struct {
-	set  Settings
-	dial *pgdial.Dialer
-	name pgx.Identifier
+	set      Settings
+	dial     *pgdial.Dialer
+	name     pgx.Identifier
+	troubles troubles
 }
 
 // New returns a sink that is not configured.
@@ -81,7 +81,7 @@ func (c *config) open(ctx context.Context) (*opened, error) {
 		return nil, err
 	}
 	o := &opened{conn: conn}
-	if err := c.prepare(ctx, o); err != nil {
+	if err := c.troubles.prepare.Note(advise(c.prepare(ctx, o))); err != nil {
 		pgdial.Discard(conn)
 		return nil, fmt.Errorf("prepare %s: %w", c.dial.Target(), err)
 	}
@@ -89,6 +89,7 @@ func (c *config) open(ctx context.Context) (*opened, error) {
 }
 
 func (c *config) prepare(ctx context.Context, o *opened) (err error) {
+	defer c.dial.Watch(ctx, o.conn)()
 	err = pgstore.Alone(ctx, o.conn, func(tx pgx.Tx) error {
 		o.table, err = rawtable.Open(ctx, tx.Conn(), c.name, c.set.CreateTable)
 		return err
@@ -144,12 +145,7 @@ func (s *Sink) liveSession() [16]byte {
 	if s.writer != nil && !s.writer.over() {
 		return s.writer.token
 	}
-	return newToken()
-}
-
-func newToken() (t [16]byte) {
-	rand.Read(t[:]) // never fails
-	return t
+	return pgstore.NewSession()
 }
 
 var errAborted = errors.New("the session was aborted")

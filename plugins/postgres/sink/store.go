@@ -5,14 +5,16 @@ import (
 	"sync"
 
 	"github.com/twg-io/twg/plugins/postgres/pgdial"
+	"github.com/twg-io/twg/plugins/postgres/trouble"
 	"github.com/twg-io/twg/sdk"
 )
 
 // line is a connection for calls of the store, one at a time. It is opened when
 // it is needed. One that failed is not used again; whoever called tries again.
 type line struct {
-	mu   sync.Mutex
-	conn *opened
+	mu      sync.Mutex
+	conn    *opened
+	trouble *trouble.Tracker
 }
 
 // call calls f with the line's connection.
@@ -28,7 +30,11 @@ func (s *Sink) call(ctx context.Context, l *line, f func(*opened) error) error {
 			return err
 		}
 	}
-	if err := f(l.conn); err != nil {
+	if l.trouble == nil {
+		l.trouble = trouble.New("store", cfg.set.RefusalPatience)
+	}
+	defer cfg.dial.Watch(ctx, l.conn.conn)()
+	if err := l.trouble.Note(advise(f(l.conn))); err != nil {
 		if k := sdk.KindOf(err); k != sdk.KindFenced && k != sdk.KindRejected {
 			pgdial.Discard(l.conn.conn)
 			l.conn = nil

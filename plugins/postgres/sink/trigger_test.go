@@ -16,8 +16,12 @@ import (
 func TestRowsThatATriggerRefuses(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ does, want string }{
-		"drops":  {"return null", "a trigger of the table has dropped the row"},
-		"raises": {"raise 'no sevens'", "no sevens (SQLSTATE P0001)"},
+		"drops":                           {"return null", "a trigger of the table has dropped the row"},
+		"raises":                          {"raise 'no sevens'", "no sevens (SQLSTATE P0001)"},
+		"its own code":                    {"raise 'no sevens' using errcode = 'U0007'", "no sevens (SQLSTATE U0007)"},
+		"its own code in a passing class": {"raise 'no sevens' using errcode = '40404'", "40404"},
+		"a borrowed code":                 {"raise insufficient_privilege", "42501"},
+		"fails":                           {"perform (select generate_series(1, 2))", "21000"},
 	} {
 		for _, gates := range []bool{true, false} {
 			t.Run(fmt.Sprintf("%s, gates %t", name, gates), func(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"sync"
 
+	"github.com/twg-io/twg/plugins/postgres/pgstore"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -27,8 +28,8 @@ type writer struct {
 }
 
 func newWriter(ctx context.Context, cfg *config, ses sdk.Session) (*writer, error) {
-	w := &writer{ses: ses, token: newToken(), done: make(chan struct{}), byStream: map[sdk.Stream]*lane{}}
-	for range cfg.set.Connections {
+	w := &writer{ses: ses, token: pgstore.NewSession(), done: make(chan struct{}), byStream: map[sdk.Stream]*lane{}}
+	for i := range cfg.set.Connections {
 		o, err := cfg.within(ses.Limits.ConnectWithin).open(ctx)
 		if err != nil {
 			for _, l := range w.lanes {
@@ -36,7 +37,7 @@ func newWriter(ctx context.Context, cfg *config, ses sdk.Session) (*writer, erro
 			}
 			return nil, err
 		}
-		w.lanes = append(w.lanes, newLane(w, cfg, o))
+		w.lanes = append(w.lanes, newLane(w, cfg, o, cfg.troubles.write[i]))
 	}
 	life, stop := context.WithCancel(context.Background())
 	w.stop = stop

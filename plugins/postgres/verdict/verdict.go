@@ -26,41 +26,12 @@ const (
 	Data
 	// Later: nothing is wrong with the rows; the same may work later.
 	Later
+	// Denied: nothing is wrong with the rows, but a person has to change something.
+	Denied
 )
 
 // ErrDropped is a row that was inserted without an error and is not there.
 var ErrDropped = errors.New("a trigger of the table has dropped the row")
-
-// Of judges an error of a statement that writes rows into a table.
-func Of(err error) Verdict {
-	if errors.Is(err, ErrDropped) {
-		return Data
-	}
-	pg, ok := errors.AsType[*pgconn.PgError](err)
-	if !ok || pg.Severity == "FATAL" || pg.Severity == "PANIC" {
-		return Lost
-	}
-	switch pg.Code {
-	case "23505":
-		return Exists
-	case "40P01":
-		return Deadlock
-	case "25006": // read-only: after a fail-over, this server is another's standby
-		return Lost
-	}
-	switch class := pg.Code[:min(2, len(pg.Code))]; class {
-	case "08", "57":
-		if pg.Code == "57014" { // statement_timeout, or somebody cancelled it
-			return Later
-		}
-		return Lost
-	case "22", "23", "44", "54":
-		return Data
-	case "P0": // a trigger's raise
-		return Data
-	}
-	return Later
-}
 
 // Code is the error's SQLSTATE; empty: it has none.
 func Code(err error) string {

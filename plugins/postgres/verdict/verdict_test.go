@@ -28,11 +28,15 @@ func TestOf(t *testing.T) {
 		{&pgconn.PgError{Code: "23514"}, Data},
 		{&pgconn.PgError{Code: "54000"}, Data},
 		{&pgconn.PgError{Code: "P0001"}, Data},
-		{&pgconn.PgError{Code: "42P01"}, Later}, // the table was renamed
-		{&pgconn.PgError{Code: "53100"}, Later}, // disk full
+		{&pgconn.PgError{Code: "42P01"}, Denied}, // the table was renamed
+		{&pgconn.PgError{Code: "53100"}, Later},  // disk full
 		{&pgconn.PgError{Code: "53100", Severity: "PANIC"}, Lost},
 		{&pgconn.PgError{Code: "40001"}, Later},
-		{&pgconn.PgError{Code: "?"}, Later},
+		{&pgconn.PgError{Code: "?"}, Denied},
+		{&pgconn.PgError{Code: "U0001"}, Data},
+		{&pgconn.PgError{Code: "42501"}, Denied},
+		{&pgconn.PgError{Code: "42501", Routine: "ExecWithCheckOptions"}, Data},
+		{&pgconn.PgError{Code: "53100", Severity: "ПАНИКА", SeverityUnlocalized: "PANIC"}, Lost},
 	} {
 		if got := Of(c.err); got != c.want {
 			t.Errorf("%v: %d, want %d", c.err, got, c.want)

@@ -135,3 +135,17 @@ func (s *Server) writeSettings(more map[string]string) error {
 	_, err = f.WriteString(text.String())
 	return errors.Join(err, f.Close())
 }
+
+// WriteFile puts a file such as pg_hba.conf or server.key into the data
+// directory. It takes effect with a Restart.
+func (s *Server) WriteFile(name string, content []byte) error {
+	return s.write(filepath.Join(s.data(), name), content)
+}
+
+// write makes a file that only the server's user can read.
+func (s *Server) write(path string, content []byte) error {
+	if err := os.WriteFile(path, content, 0o600); err != nil || s.as == nil {
+		return err
+	}
+	return os.Chown(path, int(s.as.Uid), int(s.as.Gid))
+}

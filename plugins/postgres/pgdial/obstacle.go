@@ -1,0 +1,60 @@
+package pgdial
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+)
+
+const activitySQL = `select coalesce(wait_event_type, ''), coalesce(wait_event, ''), coalesce(state = 'active' and query_start < now() - interval '10s', false)
+	from pg_stat_activity where pid = $1`
+
+// obstacle says what keeps a backend from answering; empty if nothing does.
+func obstacle(ctx context.Context, conn *pgx.Conn, pid uint32) (string, error) {
+	var kind, event string
+	var slow bool
+	switch err := conn.QueryRow(ctx, activitySQL, pid).Scan(&kind, &event, &slow); {
+	case errors.Is(err, pgx.ErrNoRows):
+		return fmt.Sprintf("the connection to PostgreSQL process %d is silent, and the server no longer has that process", pid), nil
+	case err != nil:
+		return "", err
+	case kind == "Lock":
+		return lockHolder(ctx, conn, pid)
+	case event == "SyncRep":
+		return "a commit waits for a synchronous standby to confirm it; see pg_stat_replication and synchronous_standby_names", nil
+	case slow && kind != "Client":
+		return fmt.Sprintf("PostgreSQL process %d has been working on one statement for more than 10s; look at the table's triggers and the server's load", pid), nil
+	}
+	return "", nil
+}
+
+// holderSQL follows the queue to whoever waits for nobody: an "alter table" that
+// is in our way may itself wait for a forgotten transaction. It leaves out the
+// holder's statement, which may contain anything.
+const holderSQL = `with recursive ahead (pid) as (select unnest(pg_blocking_pids($1)) union select unnest(pg_blocking_pids(pid)) from ahead)
+	select case l.locktype when 'relation' then 'table ' || l.relation::regclass when 'advisory' then 'an advisory lock'
+			when 'tuple' then 'a row' when 'transactionid' then 'a row' else 'a database object' end,
+		h.pid, concat_ws(', ', 'user ' || a.usename, 'application ' || nullif(a.application_name, ''), 'from ' || host(a.client_addr), a.state), a.xact_start
+	from pg_locks l, ahead h left join pg_stat_activity a using (pid)
+	where l.pid = $1 and not l.granted
+	order by cardinality(pg_blocking_pids(h.pid)), a.xact_start, h.pid limit 1`
+
+func lockHolder(ctx context.Context, conn *pgx.Conn, pid uint32) (string, error) {
+	var what, who string
+	var holder int32
+	var since *time.Time
+	switch err := conn.QueryRow(ctx, holderSQL, pid).Scan(&what, &holder, &who, &since); {
+	case errors.Is(err, pgx.ErrNoRows): // it was granted meanwhile
+		return "", nil
+	case err != nil:
+		return "", err
+	case holder == 0:
+		return what + " is locked by a prepared transaction; see pg_prepared_xacts", nil
+	case since != nil:
+		who += ", transaction open since " + since.UTC().Format(time.RFC3339)
+	}
+	return fmt.Sprintf("%s is locked by PostgreSQL process %d (%s)", what, holder, who), nil
+}

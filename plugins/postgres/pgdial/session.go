@@ -1,0 +1,72 @@
+package pgdial
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/twg-io/twg/sdk"
+)
+
+const (
+	// minVersion is PostgreSQL 13.
+	minVersion = 130000
+	// setUpWithin bounds the few round trips that follow a login.
+	setUpWithin = 30 * time.Second
+	// backendKey is where a connection's custom data has its backend's pid.
+	backendKey = "backend"
+)
+
+// unfitf says that the server cannot be written to durably, and that another
+// attempt would find the same.
+func unfitf(format string, args ...any) error {
+	return sdk.Errorf(sdk.KindFatal, "", format, args...)
+}
+
+// setUp makes a session of a new connection. It looks for a pooler first, so as
+// to leave no settings in a backend that other clients share.
+func (d *Dialer) setUp(ctx context.Context, conn *pgx.Conn) error {
+	ctx, cancel := context.WithTimeout(ctx, setUpWithin+d.opt.ConnectTimeout)
+	defer cancel()
+	pid, err := d.ownBackend(ctx, conn)
+	if err != nil {
+		return err
+	}
+	conn.PgConn().CustomData()[backendKey] = pid
+	if _, err := conn.Exec(ctx, d.settings()); err != nil {
+		return fmt.Errorf("set up the session: %w", err)
+	}
+	return d.check(ctx, conn)
+}
+
+// settings are what the session's guarantee rests on, whatever role and
+// database have as defaults. The idle timeout and the keepalives are for
+// backends whose client has vanished without a word.
+func (d *Dialer) settings() string {
+	commit := "on"
+	if d.cfg.RuntimeParams["synchronous_commit"] == "remote_apply" { // that is on, and more
+		commit = "remote_apply"
+	}
+	return fmt.Sprintf(`set synchronous_commit = %s; set statement_timeout = %d; set idle_in_transaction_session_timeout = 60000;
+		set tcp_keepalives_idle = 30; set tcp_keepalives_interval = 10; set tcp_keepalives_count = 3`, commit, d.opt.StatementTimeout.Milliseconds())
+}
+
+func (d *Dialer) check(ctx context.Context, conn *pgx.Conn) error {
+	var commit, fsync string
+	var version int
+	err := conn.QueryRow(ctx, "select current_setting('synchronous_commit'), current_setting('fsync'), current_setting('server_version_num')::int", pgx.QueryExecModeExec).
+		Scan(&commit, &fsync, &version)
+	switch {
+	case err != nil:
+		return fmt.Errorf("ask the server for its settings: %w", err)
+	case version < minVersion:
+		return unfitf("the server is PostgreSQL %d; at least 13 is needed", version/10000)
+	case fsync != "on" && !d.opt.DurableWithoutFsync:
+		return unfitf("the server runs with fsync = %s, so a power cut may lose what it has confirmed; turn it on, or set durable_without_fsync = true if the service makes commits durable in another way, as Neon does", fsync)
+	case commit != "on" && commit != "remote_apply":
+		return errSharedBackend
+	}
+	return nil
+}

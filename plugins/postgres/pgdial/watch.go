@@ -1,0 +1,85 @@
+package pgdial
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/twg-io/twg/sdk"
+)
+
+// lookEvery is how long work may take before the server is asked why, and the
+// time between two such questions.
+const lookEvery = time.Second
+
+// Watch tells the host what keeps conn waiting, until the returned function is
+// called. Work that is quick costs only a timer; for work that is not, a second
+// connection asks the server.
+func (d *Dialer) Watch(ctx context.Context, conn *pgx.Conn) (stop func()) {
+	pid, _ := conn.PgConn().CustomData()[backendKey].(uint32)
+	ctx, cancel := context.WithCancel(ctx)
+	done := make(chan struct{})
+	timer := time.AfterFunc(lookEvery, func() {
+		defer close(done)
+		(&watcher{dial: d, pid: pid}).run(ctx)
+	})
+	return func() {
+		cancel()
+		if !timer.Stop() {
+			<-done
+		}
+	}
+}
+
+type watcher struct {
+	dial *Dialer
+	pid  uint32
+	conn *pgx.Conn // nil until it is needed, and after an error
+}
+
+func (w *watcher) run(ctx context.Context) {
+	key := fmt.Sprint("backend ", w.pid)
+	defer sdk.DoneWaiting(key)
+	defer w.disconnect()
+	for ctx.Err() == nil {
+		if reason := w.reason(ctx); reason == "" || ctx.Err() != nil {
+			sdk.DoneWaiting(key)
+		} else {
+			sdk.Waiting(sdk.Wait{Key: key, Reason: reason})
+		}
+		select {
+		case <-time.After(lookEvery):
+		case <-ctx.Done():
+		}
+	}
+}
+
+// reason is empty if nothing is in the backend's way.
+func (w *watcher) reason(ctx context.Context) string {
+	reason, err := w.ask(ctx)
+	if err != nil {
+		w.disconnect()
+		return fmt.Sprintf("a statement has not ended, and the server cannot be asked why: %v", w.dial.explain(err))
+	}
+	return reason
+}
+
+func (w *watcher) ask(ctx context.Context) (reason string, err error) {
+	if w.conn == nil {
+		if w.conn, err = w.dial.login(ctx); err != nil {
+			return "", err
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, w.dial.opt.ConnectTimeout)
+	defer cancel()
+	return obstacle(ctx, w.conn, w.pid)
+}
+
+func (w *watcher) disconnect() {
+	if w.conn != nil {
+		Discard(w.conn)
+		w.conn = nil
+	}
+}

@@ -1,0 +1,54 @@
+package pgstore
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/twg-io/twg/sdk"
+)
+
+// emptiedOnPurpose, as a target's file, is how a person says that the rows are
+// meant to be gone. The next check of the target replaces it.
+const emptiedOnPurpose = -1
+
+// replaced refuses a table that does not hold what coverage says, and names the
+// ways out.
+func (st *Store) replaced(empty bool) error {
+	name := literal(st.target)
+	what := "is another table than the one that coverage was kept for (it was dropped and made again, or restored from a dump)"
+	goOn := fmt.Sprintf("If it does hold what coverage says, run: delete from %s where target = %s;", st.t.targets, name)
+	if empty {
+		what = "is empty"
+		goOn = fmt.Sprintf("To go on without the old rows, run: insert into %s values (%s, 0, %d) on conflict (target) do update set file = excluded.file;", st.t.targets, name, emptiedOnPurpose)
+	}
+	return sdk.Errorf(sdk.KindFatal, "", "table %s %s, so that what it held would be skipped. Restore it if that was an accident. To read everything from the source again, run: delete from %s where stream in (select id from %s where target = %s); %s",
+		st.target, what, st.t.coverage, st.t.streams, name, goOn)
+}
+
+func literal(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
+
+// pruneAll records that every stream was pruned up to its first hole. What was
+// held beyond that hole will be read again, along with the hole.
+func (st *Store) pruneAll(ctx context.Context, tx pgx.Tx) error {
+	streams, err := st.Streams(ctx, tx.Conn())
+	if err != nil {
+		return err
+	}
+	found, err := st.find(ctx, tx, streams, forUpdate)
+	if err != nil {
+		return err
+	}
+	sets, err := st.read(ctx, tx, sdk.LaneRaw, found)
+	if err != nil {
+		return err
+	}
+	b := &pgx.Batch{}
+	for id, set := range sets {
+		b.Queue("update "+st.t.streams+" set raw_floor = greatest(raw_floor, $2) where id = $1", id, set.FirstHole())
+		b.Queue("delete from "+st.t.coverage+" where stream = $1 and lane = 'raw' and reason = '' and next_position > $2", id, set.FirstHole())
+	}
+	return tx.SendBatch(ctx, b).Close()
+}

@@ -1,0 +1,67 @@
+package rawtable
+
+import (
+	"context"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/twg-io/twg/sdk"
+)
+
+// Command is what a row-level security policy is for.
+type Command struct{ name, polcmd string }
+
+// The commands that the sink uses on the table.
+var (
+	Select = Command{"select", "r"}
+	Insert = Command{"insert", "a"}
+	Delete = Command{"delete", "d"}
+)
+
+// reach is which rows row-level security leaves to our role for a command.
+type reach struct {
+	some, all   bool
+	table, role string // quoted
+}
+
+const reachSQL = `with p as (select polpermissive as permits, pg_get_expr(polqual, polrelid) = 'true' as always from pg_policy
+		where polrelid = $1 and polcmd::text in ('*', $2) and exists (select from unnest(polroles) r where case r when 0 then true else pg_has_role(r, 'usage') end))
+	select not active or exists (select from p where permits),
+		not active or exists (select from p where permits and always) and not exists (select from p where not permits and not always),
+		$1::oid::regclass::text, quote_ident(current_user)
+	from row_security_active($1::oid) active`
+
+func reachOf(ctx context.Context, conn *pgx.Conn, oid uint32, c Command) (r reach, err error) {
+	err = conn.QueryRow(ctx, reachSQL, oid, c.polcmd).Scan(&r.some, &r.all, &r.table, &r.role)
+	return r, err
+}
+
+func (r reach) refuse(problem string) error {
+	return sdk.Errorf(sdk.KindFatal, "", "row-level security on %[1]s %[3]s. Give the role BYPASSRLS, or keep restrictive policies off it and run: create policy twg on %[1]s to %[2]s using (true)", r.table, r.role, problem)
+}
+
+// checkPolicies refuses a table that would refuse every row.
+func checkPolicies(ctx context.Context, conn *pgx.Conn, oid uint32) error {
+	for _, c := range []Command{Insert, Select} {
+		if r, err := reachOf(ctx, conn, oid, c); err != nil {
+			return err
+		} else if !r.some {
+			return r.refuse("has no policy that lets the role " + c.name)
+		}
+	}
+	return nil
+}
+
+// CheckAllRows makes sure that no policy can hide rows from the commands. A
+// replay would take hidden rows for positions without a record, and a prune
+// would leave them behind.
+func (t *Table) CheckAllRows(ctx context.Context, conn *pgx.Conn, commands ...Command) error {
+	for _, c := range commands {
+		if r, err := reachOf(ctx, conn, t.OID, c); err != nil {
+			return err
+		} else if !r.all {
+			return r.refuse("may hide rows that the role has to " + c.name)
+		}
+	}
+	return nil
+}
