@@ -3,21 +3,29 @@ package devkafka
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 )
 
 // document is a line that is JSON, as far as keys and timestamps need it.
 type document struct{ root any }
 
 func parse(line []byte) (document, error) {
+	if !utf8.Valid(line) { // the decoder would quietly change the key
+		return document{}, errors.New("it is not UTF-8; save the file as UTF-8")
+	}
 	d := json.NewDecoder(bytes.NewReader(line))
 	d.UseNumber() // a key that is a large number keeps its digits
 	var root any
 	if err := d.Decode(&root); err != nil {
-		return document{}, fmt.Errorf("it is not JSON: %w", err)
+		return document{}, fmt.Errorf("it is not JSON: %w; each line must be one whole value (jq -c '.[]' makes lines of an array)", err)
+	}
+	if d.More() {
+		return document{}, errors.New("more follows its JSON value; give each a line of its own, without a comma")
 	}
 	return document{root}, nil
 }
@@ -53,11 +61,13 @@ func (d document) time(pointer string) (time.Time, error) {
 			return time.UnixMilli(ms), nil
 		}
 	case string:
-		if t, err := time.Parse(time.RFC3339Nano, v); err == nil {
-			return t, nil
+		for _, zone := range []string{"Z07:00", "Z0700", "Z07"} {
+			if t, err := time.Parse("2006-01-02T15:04:05"+zone, strings.Replace(v, " ", "T", 1)); err == nil {
+				return t, nil
+			}
 		}
 	}
-	return time.Time{}, fmt.Errorf("%s is neither a number of milliseconds nor an RFC 3339 time", pointer)
+	return time.Time{}, fmt.Errorf("%s is neither a number of milliseconds nor an RFC 3339 time with its zone, like 2026-01-31T12:00:00Z", pointer)
 }
 
 // at follows a JSON pointer, or takes a name for a field of the outermost

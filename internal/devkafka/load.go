@@ -1,11 +1,9 @@
 package devkafka
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"fmt"
-	"os"
 	"sync"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -109,32 +107,6 @@ func (l Load) record(number int, line []byte) (*kgo.Record, error) {
 		return nil, fmt.Errorf("load line %d of %s: %w", number, l.File, err)
 	}
 	return rec, nil
-}
-
-// eachLine calls f for each line that is not blank.
-func eachLine(file string, f func(number int, line []byte) error) error {
-	in, err := os.Open(file)
-	if err != nil {
-		return fmt.Errorf("load: %w", err)
-	}
-	defer in.Close()
-	lines := bufio.NewScanner(in)
-	lines.Buffer(make([]byte, 64<<10), maxLine)
-	number := 0
-	for lines.Scan() {
-		number++
-		line := bytes.TrimSuffix(lines.Bytes(), []byte("\r"))
-		if len(bytes.TrimSpace(line)) == 0 {
-			continue
-		}
-		if err := f(number, line); err != nil {
-			return err
-		}
-	}
-	if err := lines.Err(); err != nil {
-		return fmt.Errorf("load line %d of %s: %w", number+1, file, err)
-	}
-	return nil
 }
 
 // firstError keeps the first of the errors that goroutines report.

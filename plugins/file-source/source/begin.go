@@ -70,14 +70,14 @@ func (p *pass) header(ctx context.Context, in *content.Reader, start, size int64
 		return 0, false, notReadable(tn.path, tn.from, err)
 	}
 	p.reset(in, size)
-	for {
-		rec, ok, err := p.headerRecord(ctx)
+	for line := 0; ; line++ {
+		rec, ok, err := p.headerRecord(ctx, p.layout.splitterAt(line))
 		if err != nil || !ok {
 			return n, false, err
 		}
 		p.take(rec.Len)
 		n += int64(rec.Len)
-		if rec.Skip {
+		if !p.layout.counts(line, rec) {
 			continue
 		}
 		if err := p.layout.begin(rec.Value); err != nil {
@@ -88,13 +88,13 @@ func (p *pass) header(ctx context.Context, in *content.Reader, start, size int64
 }
 
 // headerRecord is the next record, which may be the last line of the file.
-func (p *pass) headerRecord(ctx context.Context) (rec split.Record, ok bool, err error) {
+func (p *pass) headerRecord(ctx context.Context, by split.Splitter) (rec split.Record, ok bool, err error) {
 	for {
-		if rec, ok := p.layout.split.Next(p.bytes()); ok {
+		if rec, ok := by.Next(p.bytes()); ok {
 			return rec, true, nil
 		}
 		if err := p.more(ctx); err == io.EOF {
-			return p.lastHeader()
+			return p.lastHeader(by)
 		} else if err != nil {
 			return rec, false, err
 		}
@@ -103,8 +103,8 @@ func (p *pass) headerRecord(ctx context.Context) (rec split.Record, ok bool, err
 
 // lastHeader: a quote that is not closed is no reason to wait, as more lines than
 // a header has were there when the file was first looked at.
-func (p *pass) lastHeader() (rec split.Record, ok bool, err error) {
-	rec, closed := p.layout.split.Last(p.bytes())
+func (p *pass) lastHeader(by split.Splitter) (rec split.Record, ok bool, err error) {
+	rec, closed := by.Last(p.bytes())
 	if !closed {
 		return rec, false, &damage{path: p.out.tn.path, err: errors.New("the first record, which names the columns, has no end: is a quote not closed?")}
 	}

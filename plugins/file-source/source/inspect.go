@@ -2,25 +2,71 @@ package source
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
+	"slices"
 	"unicode/utf8"
 )
 
 // inspect looks at the beginning of a file for signs that the settings do not fit
 // it. What is certain to be misread is an error; a doubt is a warning.
 func (p *pass) inspect(tn *turn, head []byte) error {
-	if p.set.Encoding == "bytes" || p.layout.charset.Unit > 1 {
-		return nil
-	}
-	onlyCR := !bytes.Contains(head, []byte("\n")) && bytes.Contains(bytes.Trim(head, "\r"), []byte("\r"))
 	switch {
-	case onlyCR && p.set.Format != "text":
+	case p.set.Encoding == "bytes":
+	case p.set.Format != "text" && p.layout.onlyCR(head):
 		return errors.New(`its lines end with a carriage return alone; convert them with tr '\r' '\n'`)
-	case !tn.first || tn.from > 0:
-	case onlyCR:
-		p.log.Warn("a file has carriage returns but no newline at its beginning; only a newline ends a record", "file", tn.path)
-	case !p.layout.charset.Decodes() && !utf8.Valid(head[:bytes.LastIndexAny(head, "\n ,;")+1]):
-		p.log.Warn(`a file is not UTF-8, and its bytes are delivered as they are; set encoding = "windows-1252" or the like to decode it, or "bytes" if that is meant`, "file", tn.path)
+	case tn.first && tn.from == 0:
+		if doubt := p.layout.doubt(head); doubt != "" {
+			p.log.Warn("a file may be misread: "+doubt, "file", tn.path)
+		}
 	}
 	return nil
+}
+
+func (l *layout) onlyCR(head []byte) bool {
+	return l.charset.Unit == 1 && !bytes.Contains(head, []byte("\n")) && bytes.Contains(bytes.Trim(head, "\r"), []byte("\r"))
+}
+
+// doubt is empty if all looks well.
+func (l *layout) doubt(head []byte) string {
+	switch {
+	case l.onlyCR(head):
+		return "it has carriage returns, and only a newline ends a record"
+	case !l.charset.Decodes() && !utf8.Valid(head[:bytes.LastIndexAny(head, "\n ,;")+1]):
+		return `it is not UTF-8; set encoding = "windows-1252" or the like to decode it, or "bytes" to keep it as it is`
+	case l.set.Format == "ndjson" && slices.ContainsFunc(l.firstRecords(head), notJSON):
+		return "it has lines that are not JSON, which are delivered as they are; jq -c '.[]' makes lines of an array"
+	case l.set.Format == "csv":
+		return l.csvDoubt(l.firstRecords(head))
+	}
+	return ""
+}
+
+func notJSON(line []byte) bool { return !json.Valid(bytes.TrimLeft(line, "\x00")) }
+
+func (l *layout) csvDoubt(records [][]byte) string {
+	if len(records) == 0 {
+		return ""
+	}
+	if _, ok := l.otherDelimiter(records[0]); ok {
+		return l.advice(records[0])
+	}
+	columns := len(l.csv.Fields(nil, records[0]))
+	if l.set.Header && slices.ContainsFunc(records, func(r []byte) bool { return len(l.csv.Fields(nil, r)) > columns }) {
+		return "it has records with more fields than its header; a quote counts only right behind a delimiter, and " + l.advice(records[0])
+	}
+	return ""
+}
+
+// firstRecords are the whole records in head, from the header on.
+func (l *layout) firstRecords(head []byte) (records [][]byte) {
+	for line := 0; ; line++ {
+		r, ok := l.splitterAt(line).Next(head)
+		if !ok {
+			return records
+		}
+		if head = head[r.Len:]; l.counts(line, r) {
+			records = append(records, bytes.Clone(r.Value))
+		}
+	}
 }

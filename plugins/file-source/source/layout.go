@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"slices"
 	"strconv"
 	"unicode/utf8"
 
@@ -59,33 +58,6 @@ func (l *layout) headLines() int {
 	}
 	return 1
 }
-
-// begin takes the header record of a file.
-func (l *layout) begin(header []byte) error {
-	header = slices.Clone(bytes.TrimPrefix(header, bom))
-	l.headers = []frame.Header{{Name: "columns", Value: header}}
-	l.columns, l.key = nil, -1
-	for i, f := range l.csv.Fields(nil, header) {
-		name := string(f)
-		if l.set.CSVAs == "json" && slices.Contains(l.columns, name) {
-			return fmt.Errorf("there are two columns %q, which csv_as = json cannot tell apart", name)
-		}
-		if name == "" {
-			name = columnName(i)
-		}
-		l.columns = append(l.columns, name)
-		if name == l.set.Key {
-			l.key = i
-		}
-	}
-	if l.set.Key != "" && l.key < 0 {
-		return fmt.Errorf("there is no column %q, which the setting key names", l.set.Key)
-	}
-	return nil
-}
-
-// columnName is what a column without a name is called.
-func columnName(i int) string { return fmt.Sprintf("column_%d", i+1) }
 
 // record makes a record, without its position. It is good until the next one.
 func (l *layout) record(r split.Record) (frame.Record, error) {

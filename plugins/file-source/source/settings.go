@@ -20,6 +20,7 @@ type Settings struct {
 	Key       string `twg:"key" doc:"where a record's key stands: in ndjson a field's name or a JSON pointer, in csv a column's name, or its number where there is no header"`
 	Delimiter string `twg:"delimiter" default:"," doc:"what stands between the fields of csv: one character of ASCII"`
 	Header    bool   `twg:"header" default:"true" doc:"the first record of a csv file names its columns"`
+	SkipLines int    `twg:"skip_lines" default:"0" validate:"min=0,max=1000" doc:"lines above the header of a csv file, such as a title, that are no records"`
 	CSVAs     string `twg:"csv_as" default:"raw" validate:"oneof=raw|json" doc:"raw: a record's value is its line as it stands, with the file's first line in the header columns; json: an object of strings"`
 
 	Follow       bool          `twg:"follow" default:"true" doc:"go on with lines and files that are added; false: read what is there at the start, once"`
@@ -50,6 +51,9 @@ func (s *Settings) check() sdk.Diagnostics {
 	}
 	if s.CSVAs == "json" && !s.Header {
 		d.Errorf("csv_as", "No names for the columns", `With header = false there are none. Write csv_as = "raw".`)
+	}
+	if s.SkipLines > 0 && (s.Format != "csv" || !s.Header) {
+		d.Errorf("skip_lines", "No header to skip to", `It counts the lines above a header. Take it away, or write format = "csv" and header = true.`)
 	}
 	return append(d, s.checkKey()...)
 }

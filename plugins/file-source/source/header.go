@@ -1,0 +1,85 @@
+package source
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/twg-io/twg/plugins/file-source/split"
+	"github.com/twg-io/twg/sdk/frame"
+)
+
+// splitterAt finds a line at the top of a file. In those that are skipped, quotes
+// mean nothing.
+func (l *layout) splitterAt(line int) split.Splitter {
+	if line < l.set.SkipLines {
+		return l.charset.Splitter(split.Lines{})
+	}
+	return l.split
+}
+
+// counts is false for what may stand above a header, such as the line that
+// names the delimiter for Excel.
+func (l *layout) counts(line int, r split.Record) bool {
+	return line >= l.set.SkipLines && !r.Skip && string(r.Value) != "sep="+l.set.Delimiter
+}
+
+// begin takes the header record of a file.
+func (l *layout) begin(header []byte) error {
+	header = slices.Clone(bytes.TrimPrefix(header, bom))
+	l.headers = []frame.Header{{Name: "columns", Value: header}}
+	l.columns, l.key = nil, -1
+	for i, f := range l.csv.Fields(nil, header) {
+		name := string(f)
+		if l.set.CSVAs == "json" && slices.Contains(l.columns, name) {
+			return fmt.Errorf("there are two columns %q, which csv_as = json cannot tell apart", name)
+		}
+		if name == "" {
+			name = columnName(i)
+		}
+		l.columns = append(l.columns, name)
+		if name == l.set.Key {
+			l.key = i
+		}
+	}
+	if l.set.Key == "" || l.key >= 0 {
+		return nil
+	}
+	if l.key = l.keyInOtherSpelling(); l.key < 0 {
+		return fmt.Errorf("there is no column %q, which the setting key names, in the header %.200q; %s", l.set.Key, header, l.advice(header))
+	}
+	return nil
+}
+
+// columnName is what a column without a name is called.
+func columnName(i int) string { return fmt.Sprintf("column_%d", i+1) }
+
+// keyInOtherSpelling is the one column that has the key's name but for case and
+// spaces around it, or -1.
+func (l *layout) keyInOtherSpelling() int {
+	alike := func(name string) bool { return strings.EqualFold(strings.TrimSpace(name), l.set.Key) }
+	i := slices.IndexFunc(l.columns, alike)
+	if slices.ContainsFunc(l.columns[i+1:], alike) {
+		return -1
+	}
+	return i
+}
+
+// otherDelimiter is the one that a record of a single field seems to have.
+func (l *layout) otherDelimiter(record []byte) (string, bool) {
+	for _, d := range []byte(";\t,|") {
+		if len(l.csv.Fields(nil, record)) == 1 && len(split.CSV{Delimiter: d}.Fields(nil, record)) > 1 {
+			return string(d), true
+		}
+	}
+	return "", false
+}
+
+// advice says what to do about a header that is not as expected.
+func (l *layout) advice(header []byte) string {
+	if d, ok := l.otherDelimiter(header); ok {
+		return fmt.Sprintf("it seems to need delimiter = %q", d)
+	}
+	return "if the header stands further down, set skip_lines"
+}
