@@ -47,6 +47,9 @@ type Attribute struct {
 	Default   string
 	Sensitive bool
 	Doc       string
+	// Public names the members of a sensitive object that are no secret, separated
+	// by commas: "mechanism,user".
+	Public string
 }
 
 // Shape is what a sink wants to be given.

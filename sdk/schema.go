@@ -26,6 +26,9 @@ func SchemaOf(v any) []Attribute {
 	for i, f := range fields {
 		out[i] = f.Attribute
 		out[i].Sensitive = f.Sensitive || anySensitive(f.typ)
+		if out[i].Sensitive && !f.Sensitive {
+			out[i].Public = publicMembers(f.typ)
+		}
 	}
 	return out
 }
@@ -113,6 +116,23 @@ func anySensitive(t reflect.Type) bool {
 		}
 	}
 	return false
+}
+
+// publicMembers names the fields of a struct that have no secret inside.
+func publicMembers(t reflect.Type) string {
+	for t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	if t.Kind() != reflect.Struct {
+		return ""
+	}
+	var names []string
+	for _, f := range settingFields(t) {
+		if !f.Sensitive && !anySensitive(f.typ) {
+			names = append(names, f.Name)
+		}
+	}
+	return strings.Join(names, ",")
 }
 
 // defaultJSON turns a default tag into JSON: a string's is written without

@@ -16,7 +16,7 @@ pipeline "audit" {
       tls     = {}
       sasl = {
         mechanism = "scram-sha-512"
-        user      = env("TWG_KAFKA_USER", "twg")
+        user      = nonsensitive(env("TWG_KAFKA_USER", "twg"))
         password  = env("TWG_KAFKA_PASSWORD", "")
       }
     }

@@ -20,8 +20,12 @@ func newDocument(name string, src []byte, tokens ...hclsyntax.Token) *document {
 	return &document{name: name, src: src, tokens: markValues(tokens), secrets: &Secrets{}}
 }
 
-// show says that the range holds no secret.
-func (d *document) show(r hcl.Range) { d.visible = append(d.visible, r) }
+// show says that the range holds no secret, unless an address in it has a password.
+func (d *document) show(r hcl.Range) {
+	if login, _ := loginIn(string(r.SliceBytes(d.src))); login == "" {
+		d.visible = append(d.visible, r)
+	}
+}
 
 func (d *document) errorAt(r hcl.Range, summary, detail string) Diagnostic {
 	return d.diagnostic(severityError, r, summary, detail)

@@ -38,7 +38,7 @@ func functions(env Env, secrets *Secrets) map[string]function.Function {
 }
 
 func markSecret(secrets *Secrets, v string) cty.Value {
-	secrets.add(v)
+	secrets.addImported(v)
 	return cty.StringVal(v).Mark(sensitive{})
 }
 

@@ -18,11 +18,32 @@ type Secrets struct {
 	mu       sync.Mutex
 	texts    []string
 	revealed []string
+	// certain are the values that are known to be secret, and not only taken for
+	// it because they come from env() or file().
+	certain []string
+	// plain is what the file spells out in settings that are not sensitive.
+	plain []string
 }
 
-// add remembers a value and, since errors often quote one line, each of its
-// lines.
+// add remembers a value that is known to be secret.
 func (s *Secrets) add(value string) {
+	s.addImported(value)
+	s.keep(&s.certain, value)
+}
+
+func (s *Secrets) addPlain(value string) { s.keep(&s.plain, value) }
+
+func (s *Secrets) keep(list *[]string, value string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(value) >= minSecret {
+		*list = append(*list, value)
+	}
+}
+
+// addImported remembers a value that may be secret and, since errors often quote
+// one line, each of its lines.
+func (s *Secrets) addImported(value string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for line := range strings.Lines(value) {
@@ -36,8 +57,6 @@ func (s *Secrets) add(value string) {
 			}
 		}
 	}
-	// Longest first: a secret may be a part of another.
-	slices.SortStableFunc(s.texts, func(a, b string) int { return len(b) - len(a) })
 }
 
 // reveal takes a value back: the file's author says that it may be shown.
@@ -72,17 +91,4 @@ func spellings(text string) []string {
 func quoteJSON(text string) string {
 	quoted, _ := json.Marshal(text) // a string always can be
 	return string(quoted)
-}
-
-// Hide replaces every secret in text.
-func (s *Secrets) Hide(text string) string {
-	if s == nil {
-		return text
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, secret := range s.texts {
-		text = strings.ReplaceAll(text, secret, "(hidden)")
-	}
-	return text
 }

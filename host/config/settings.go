@@ -88,10 +88,8 @@ func (c *settingsCheck) attribute(a sdk.Attribute) {
 	if !ok {
 		return
 	}
-	v, marks := v.UnmarkDeepWithPaths()
-	if a.Sensitive && len(marks) == 0 {
-		c.doc.secrets.addAll(v)
-	}
+	c.doc.secrets.learn(a, v)
+	v, _ = v.UnmarkDeep()
 	c.convert(a, got, v, want)
 }
 
@@ -128,14 +126,4 @@ func (c *settingsCheck) convert(a sdk.Attribute, got *hclsyntax.Attribute, v cty
 		return
 	}
 	c.out[a.Name] = text
-}
-
-// addAll remembers every string inside v.
-func (s *Secrets) addAll(v cty.Value) {
-	_ = cty.Walk(v, func(_ cty.Path, e cty.Value) (bool, error) {
-		if e.Type() == cty.String && e.IsKnown() && !e.IsNull() {
-			s.add(e.AsString())
-		}
-		return true, nil
-	})
 }

@@ -855,9 +855,11 @@ type Attribute struct {
 	Type     []byte `protobuf:"bytes,2,opt,name=type,proto3" json:"type,omitempty"`
 	Required bool   `protobuf:"varint,3,opt,name=required,proto3" json:"required,omitempty"`
 	// JSON; empty: none.
-	Default       []byte `protobuf:"bytes,4,opt,name=default,proto3" json:"default,omitempty"`
-	Sensitive     bool   `protobuf:"varint,5,opt,name=sensitive,proto3" json:"sensitive,omitempty"`
-	Doc           string `protobuf:"bytes,6,opt,name=doc,proto3" json:"doc,omitempty"`
+	Default   []byte `protobuf:"bytes,4,opt,name=default,proto3" json:"default,omitempty"`
+	Sensitive bool   `protobuf:"varint,5,opt,name=sensitive,proto3" json:"sensitive,omitempty"`
+	Doc       string `protobuf:"bytes,6,opt,name=doc,proto3" json:"doc,omitempty"`
+	// The members of a sensitive object that are no secret, separated by commas.
+	PublicMembers string `protobuf:"bytes,7,opt,name=public_members,json=publicMembers,proto3" json:"public_members,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -930,6 +932,13 @@ func (x *Attribute) GetSensitive() bool {
 func (x *Attribute) GetDoc() string {
 	if x != nil {
 		return x.Doc
+	}
+	return ""
+}
+
+func (x *Attribute) GetPublicMembers() string {
+	if x != nil {
+		return x.PublicMembers
 	}
 	return ""
 }
@@ -7038,14 +7047,15 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12&\n" +
 	"\x04kind\x18\x03 \x01(\x0e2\x12.twg.v1.PluginKindR\x04kind\x12\x10\n" +
 	"\x03doc\x18\x04 \x01(\tR\x03doc\x12-\n" +
-	"\bsettings\x18\x05 \x03(\v2\x11.twg.v1.AttributeR\bsettings\"\x99\x01\n" +
+	"\bsettings\x18\x05 \x03(\v2\x11.twg.v1.AttributeR\bsettings\"\xc0\x01\n" +
 	"\tAttribute\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04type\x18\x02 \x01(\fR\x04type\x12\x1a\n" +
 	"\brequired\x18\x03 \x01(\bR\brequired\x12\x18\n" +
 	"\adefault\x18\x04 \x01(\fR\adefault\x12\x1c\n" +
 	"\tsensitive\x18\x05 \x01(\bR\tsensitive\x12\x10\n" +
-	"\x03doc\x18\x06 \x01(\tR\x03doc\"J\n" +
+	"\x03doc\x18\x06 \x01(\tR\x03doc\x12%\n" +
+	"\x0epublic_members\x18\a \x01(\tR\rpublicMembers\"J\n" +
 	"\x10ConfigureRequest\x12\x1a\n" +
 	"\bsettings\x18\x01 \x01(\fR\bsettings\x12\x1a\n" +
 	"\bfeatures\x18\x02 \x03(\tR\bfeatures\"\x9f\x01\n" +

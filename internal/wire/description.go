@@ -17,9 +17,9 @@ func fromDescription(d *twgpb.DescribeResponse) (sdk.Description, error) {
 }
 
 func toAttribute(a sdk.Attribute) *twgpb.Attribute {
-	return &twgpb.Attribute{Name: a.Name, Type: []byte(a.Type), Required: a.Required, Default: []byte(a.Default), Sensitive: a.Sensitive, Doc: a.Doc}
+	return &twgpb.Attribute{Name: a.Name, Type: []byte(a.Type), Required: a.Required, Default: []byte(a.Default), Sensitive: a.Sensitive, Doc: a.Doc, PublicMembers: a.Public}
 }
 
 func fromAttribute(a *twgpb.Attribute) sdk.Attribute {
-	return sdk.Attribute{Name: a.Name, Type: string(a.Type), Required: a.Required, Default: string(a.Default), Sensitive: a.Sensitive, Doc: a.Doc}
+	return sdk.Attribute{Name: a.Name, Type: string(a.Type), Required: a.Required, Default: string(a.Default), Sensitive: a.Sensitive, Doc: a.Doc, Public: a.PublicMembers}
 }
