@@ -17,7 +17,7 @@ import (
 
 const topic = "orders"
 
-// world is a broker with a topic of one partition, and a directory.
+// world is a broker with topics of one partition, and a directory.
 type world struct {
 	t      *testing.T
 	dir    string
@@ -28,7 +28,7 @@ type world struct {
 
 func newWorld(t *testing.T) *world {
 	t.Helper()
-	broker, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, topic))
+	broker, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, topic, "clicks", "earthquakes", "payments"))
 	must(t, err)
 	t.Cleanup(broker.Close)
 	client, err := kgo.NewClient(kgo.SeedBrokers(broker.ListenAddrs()...), kgo.DefaultProduceTopic(topic))
@@ -49,6 +49,22 @@ func (w *world) produce(n int, first ...string) {
 		w.made++
 	}
 	must(w.t, w.client.ProduceSync(w.t.Context(), records...).FirstErr())
+}
+
+// produceTo writes ten more records to each of the topics, and returns the values
+// of all that each has then.
+func (w *world) produceTo(topics ...string) (values []string) {
+	w.t.Helper()
+	for i := range w.made + 10 {
+		values = append(values, fmt.Sprintf("record %d", i))
+	}
+	for _, topic := range topics {
+		for _, value := range values[w.made:] {
+			must(w.t, w.client.ProduceSync(w.t.Context(), &kgo.Record{Topic: topic, Value: []byte(value)}).FirstErr())
+		}
+	}
+	w.made = len(values)
+	return values
 }
 
 // file writes a pipeline file.
