@@ -14,15 +14,22 @@ layout() {
   [ -z "$unformatted" ] || { echo "not formatted; run make fmt: $unformatted"; return 1; }
 }
 build() { make build; }
-lint() { go run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 run ./...; }
+golangci() { go run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 run --allow-serial-runners "$@"; }
+lint() { golangci ./...; }
+# The files that only builds with fault points or a flaw have.
+lint_tagged() {
+  local tagged=(-E '^//go:build (faults|unguarded|mutant_)' -- '*.go')
+  golangci --disable unused --build-tags "$(git grep -h "${tagged[@]}" | cut -d' ' -f2 | sort -u | paste -sd,)" \
+    $(git grep -l "${tagged[@]}" | xargs dirname | sort -u)
+}
 fetch() { go run ./test/services/cmd fetch; }
 
 # The fuzz targets' seeds run with the tests. Packages that need a server start it, so
-# each package runs once.
+# each package runs once. The linter has run vet.
 with_race=(./host/... ./sdk/... ./internal/wire/...)
-race() { go test -race -timeout 20m "${with_race[@]}"; }
+race() { go test -vet=off -race -timeout 20m "${with_race[@]}"; }
 others() {
-  go test -tags services -timeout 20m $(comm -23 <(go list ./... | sort) <(go list "${with_race[@]}" | sort))
+  go test -vet=off -tags services -timeout 20m $(comm -23 <(go list ./... | sort) <(go list "${with_race[@]}" | sort))
 }
 
 packaging() { packaging/lint.sh; } # test/install, among the others, runs the archive
@@ -49,6 +56,7 @@ step fetch
 finish # what is quick comes first, and the others need it
 step race
 step others
+step lint_tagged
 step alerts
 step packaging
 step quickstart

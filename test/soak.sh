@@ -21,6 +21,13 @@ dist() {
 }
 
 test/setup.sh
-for name in world mutants kills kills_two_hosts kills_postgres kills_named kills_raw_first dist; do step "$name"; done
+step world
+step mutants
+step kills
+step kills_two_hosts
+step kills_postgres
+step kills_named
+step kills_raw_first
+step dist
 finish
 printf '\nAll of it passed, in %s s.\n' "$SECONDS"

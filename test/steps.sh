@@ -11,13 +11,19 @@ logs=${TWG_TEST_CACHE:?}/log
 declare -A running=() began=() wanted=()
 mkdir -p "$logs"
 
-only() { local name; for name; do wanted[$name]=1; done; }
+only() {
+  local name
+  for name; do
+    grep -qx "step $name" "$0" || { echo "there is no step $name, only: $(sed -n 's/^step //p' "$0" | xargs)" >&2; exit 2; }
+    wanted[$name]=1
+  done
+}
 
 step() {
   [ ${#wanted[@]} = 0 ] || [ -n "${wanted[$1]:-}" ] || return 0
   while [ ${#running[@]} -ge "$BESIDE" ]; do next; done
   set -m # a process group of its own
-  (set -e; "$1") >"$logs/$1" 2>&1 </dev/null &
+  (set -e; TIMEFORMAT='CPU: %0U s user, %0S s system'; time "$1") >"$logs/$1" 2>&1 </dev/null &
   set +m
   running[$!]=$1 began[$!]=$SECONDS
 }
