@@ -7,19 +7,24 @@ import (
 
 // suggest names the one of names that was probably meant, or all of them.
 func suggest(name string, names []string) string {
-	best, least := "", 1+len(name)/3
-	for _, n := range names {
-		if d := editDistance(name, n); d <= least {
-			best, least = n, d-1
-		}
-	}
-	switch {
+	switch best := nearest(name, names); {
 	case best != "":
 		return fmt.Sprintf("Did you mean %q?", best)
 	case len(names) == 0:
 		return "No setting is allowed here."
 	}
 	return "There are: " + strings.Join(names, ", ") + "."
+}
+
+// nearest is the one of names within a few slips of name, whatever their case.
+func nearest(name string, names []string) string {
+	best, least := "", 1+len(name)/3
+	for _, n := range names {
+		if d := editDistance(strings.ToLower(name), strings.ToLower(n)); d <= least && d < len(n) {
+			best, least = n, d-1
+		}
+	}
+	return best
 }
 
 // editDistance counts the bytes to insert, delete or replace to turn a into b.

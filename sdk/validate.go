@@ -129,6 +129,10 @@ func (d *settingsDecoder) checkAllowed(path []string, v reflect.Value, allowed [
 		return
 	}
 	if !slices.Contains(allowed, v.String()) {
-		d.errorf(path, "Value not allowed", "%q must be one of: %s.", strings.Join(path, "."), strings.Join(allowed, ", "))
+		guess := ""
+		if best := nearest(v.String(), allowed); best != "" {
+			guess = fmt.Sprintf(" Did you mean %q?", best)
+		}
+		d.errorf(path, "Value not allowed", "%q must be one of: %s.%s", strings.Join(path, "."), strings.Join(allowed, ", "), guess)
 	}
 }

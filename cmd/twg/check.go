@@ -2,14 +2,13 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
-	"slices"
 
 	"github.com/twg-io/twg/host/config"
+	"github.com/twg-io/twg/host/plugins"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -49,7 +48,7 @@ var errInterrupted = errors.New("stopped by a signal")
 // and the plugin directory; what is wrong with the file is in its diagnostics.
 func (a *app) checkFile(ctx context.Context, name string) (*checkedFile, error) {
 	f, err := a.checkParts(ctx, name, everyPart)
-	if err != nil || f.missing > 0 || f.diags.HasErrors() {
+	if err != nil || f.missing > 0 || f.diags.HasErrors() || f.config.Withheld() != nil {
 		return f, err
 	}
 	f.diags = append(f.diags, config.CheckMemory(f.config, memoryCeilings(f).Usual, bytesText)...)
@@ -63,7 +62,7 @@ func (a *app) checkParts(ctx context.Context, name string, asked parts) (*checke
 	if err != nil {
 		return nil, err
 	}
-	c, diags := config.Load(name, src, config.Env{LookupEnv: os.LookupEnv, ReadFile: os.ReadFile, Mode: fileMode})
+	c, diags := config.Load(name, src, config.Env{LookupEnv: os.LookupEnv, ReadFile: os.ReadFile, Mode: fileMode, NoSecrets: a.Validate.NoSecrets})
 	f := &checkedFile{config: c, diags: diags}
 	l, err := a.newLauncher(a.pluginDir(c), a.newLogger(a.stderr, c.Secrets))
 	if err != nil {
@@ -82,6 +81,7 @@ func (a *app) checkParts(ctx context.Context, name string, asked parts) (*checke
 	if ctx.Err() != nil { // the plugins did not fail, they were not waited for
 		return nil, errInterrupted
 	}
+	f.diags = append(c.Roots(f.diags), c.Withheld()...)
 	f.diags.Sort()
 	return f, nil
 }
@@ -138,31 +138,18 @@ func (f *checkedFile) plugin(ctx context.Context, l launcher, kind sdk.PluginKin
 	settings, diags := config.CheckSettings(s, p.description.Schema)
 	f.diags = append(f.diags, diags...)
 	caps, own := proc.Configure(settings)
-	if diags.HasErrors() {
-		own = aboutGiven(own, settings)
-	}
 	f.diags = append(f.diags, s.FromPlugin(own)...)
-	if diags.HasErrors() || own.HasErrors() {
+	if diags.HasErrors() || own.HasErrors() || !s.Complete() {
 		return nil
 	}
 	p.settings, p.caps = settings, caps
 	return p
 }
 
-// aboutGiven keeps what a plugin says about settings that it was given. It was
-// not given those that are wrong already; what it says about them, or about
-// the whole, would be said twice.
-func aboutGiven(ds sdk.Diagnostics, s sdk.Settings) sdk.Diagnostics {
-	var given map[string]json.RawMessage
-	if err := json.Unmarshal(s.JSON(), &given); err != nil {
-		return nil
-	}
-	return slices.DeleteFunc(ds, func(d sdk.Diagnostic) bool {
-		return len(d.Path) == 0 || given[d.Path[0]] == nil
-	})
-}
-
 func cannotStart(name string, err error, problem problemFunc) config.Diagnostic {
+	if missing, ok := errors.AsType[*plugins.NotFoundError](err); ok {
+		return problem("Plugin not found", config.Guess(name, missing.Have)+err.Error())
+	}
 	if errors.Is(err, errNoPlugin) {
 		return problem("Plugin not found", err.Error())
 	}

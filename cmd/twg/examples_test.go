@@ -37,6 +37,7 @@ func TestExamples(t *testing.T) {
 			planFitsAScreen(t, plugins, file)
 		})
 	}
+	t.Run("without secrets", func(t *testing.T) { withoutSecrets(t, plugins) })
 	t.Run("pages", func(t *testing.T) { pageExamples(t, plugins) })
 	t.Run("quickstart runs", func(t *testing.T) { quickstart(t, plugins) })
 	t.Run("a secondary is rebuilt", func(t *testing.T) { rebuilt(t, plugins) })

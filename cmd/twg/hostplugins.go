@@ -50,6 +50,8 @@ const killPatience = time.Second
 // missingPlugin is errNoPlugin with what is there instead.
 type missingPlugin struct{ error }
 
+func (m missingPlugin) Unwrap() error { return m.error }
+
 func (missingPlugin) Is(target error) bool { return target == errNoPlugin }
 
 func (l *programs) find(name string) (plugins.File, error) {

@@ -11,8 +11,9 @@ import (
 )
 
 type validateCmd struct {
-	JSON  bool     `help:"Print the result as JSON."`
-	Files []string `arg:"" name:"file" help:"Pipeline files; - reads standard input."`
+	JSON      bool     `help:"Print the result as JSON."`
+	NoSecrets bool     `help:"Do without the variables and files of env() and file() that are not there, as in an image build."`
+	Files     []string `arg:"" name:"file" help:"Pipeline files; - reads standard input."`
 }
 
 // validateResult is what --json prints.

@@ -38,10 +38,11 @@ func decodeAttributes[T any](d *decoder, body *hclsyntax.Body, where string, tab
 		if a.name != tokenName {
 			d.doc.show(got.Range())
 		}
-		if v, ok := d.value(got.Expr, a.typ); ok {
-			if err := a.set(into, v); err != nil {
-				d.problem(got.Expr.Range(), "Invalid "+a.name, err.Error())
-			}
+		if v, ok := d.value(got.Expr, a.typ); !ok {
+			d.doc.doubt(a.name, got.Range())
+		} else if err := a.set(into, v); err != nil {
+			d.doc.doubt(a.name, got.Range())
+			d.problem(got.Expr.Range(), "Invalid "+a.name, err.Error())
 		}
 	}
 	reportUnknown(d, body, where, table, elsewhere)
@@ -62,22 +63,21 @@ func setDefault[T any](a attribute[T], into T) {
 }
 
 func reportUnknown[T any](d *decoder, body *hclsyntax.Body, where string, table []attribute[T], elsewhere func(string) string) {
-	var known []string
-	for _, a := range table {
-		known = append(known, a.name)
-	}
+	known := namesOf(table)
 	for _, name := range slices.Sorted(maps.Keys(body.Attributes)) {
 		if slices.Contains(known, name) {
 			continue
 		}
-		detail := ""
-		if elsewhere != nil {
-			detail = elsewhere(name)
+		meant, advice := explain(name, false, known)
+		switch {
+		case isBlockIn(where, name):
+			meant, advice = name, fmt.Sprintf("%s is a block: write %[1]s { ... }, without an equals sign.", name)
+		case elsewhere != nil && elsewhere(name) != "":
+			advice = elsewhere(name)
 		}
-		if detail == "" {
-			detail = didYouMean(name, known)
-		}
-		d.problem(body.Attributes[name].NameRange, "Unknown attribute", fmt.Sprintf("There is no attribute %q %s. %s", name, where, detail))
+		at := body.Attributes[name].NameRange
+		d.doc.doubt(meant, at)
+		d.problem(at, "Unknown attribute", fmt.Sprintf("There is no attribute %q %s. %s", name, where, advice))
 	}
 }
 
@@ -93,6 +93,8 @@ func (d *decoder) value(expr hclsyntax.Expression, want cty.Type) (cty.Value, bo
 	switch {
 	case err != nil:
 		d.problem(expr.Range(), "Wrong type", fmt.Sprintf("Write %s here.", typeName(want)))
+		return cty.NilVal, false
+	case !v.IsWhollyKnown() && len(d.doc.withheld) > 0:
 		return cty.NilVal, false
 	case v.IsNull() || !v.IsWhollyKnown():
 		d.problem(expr.Range(), "No value", fmt.Sprintf("Write %s here, or leave the attribute out.", typeName(want)))

@@ -56,7 +56,7 @@ func TestDocumented(t *testing.T) {
 	documented(t, "### source \"plugin\"", sourceAttributes)
 	documented(t, "### sink \"plugin\" \"name\"", sinkAttributes)
 	values := docSection(t, "## Values")
-	for name := range functions(goldenEnv(), &Secrets{}) {
+	for name := range functions(goldenEnv(), newDocument("", nil)) {
 		if !strings.Contains(values, "| `"+name+"(") {
 			t.Errorf("docs/config.md does not explain %s()", name)
 		}

@@ -14,6 +14,11 @@ type document struct {
 	tokens  []maskable
 	visible []hcl.Range
 	secrets *Secrets
+
+	doubts    []doubt
+	pipelines []hcl.Range
+	// withheld are the calls of env() and file() that went without a value.
+	withheld []string
 }
 
 func newDocument(name string, src []byte, tokens ...hclsyntax.Token) *document {

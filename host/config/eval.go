@@ -76,7 +76,7 @@ func (e evaluator) local(t hcl.Traversal) bool {
 		return false
 	}
 	// A local that is itself wrong was reported where it stands.
-	return locals.GetAttr(step.Name).IsWhollyKnown()
+	return !locals.GetAttr(step.Name).RawEquals(cty.DynamicVal)
 }
 
 // report turns the evaluator's message into ours. Some of HCL's quote what
@@ -92,7 +92,7 @@ func (e evaluator) report(expr hclsyntax.Expression, x *hcl.Diagnostic) {
 	}
 	switch x.Summary {
 	case "Call to unknown function":
-		e.problem(r, x.Summary, "The functions are env, file, format and nonsensitive. Text needs quotes.")
+		e.problem(r, x.Summary, Guess(string(r.SliceBytes(e.doc.src)), slices.Sorted(maps.Keys(e.ctx.Functions)))+"The functions are env, file, format and nonsensitive. Text needs quotes.")
 	case "Duplicate object key":
 		e.problem(r, x.Summary, "Two elements have the same key. Make the keys differ, or group the values with ... after the value.")
 	default:

@@ -23,17 +23,20 @@ type Env struct {
 	ReadFile func(path string) ([]byte, error)
 	// Mode is the permissions of what ReadFile reads; nil: nobody looks at them.
 	Mode func(path string) (fs.FileMode, error)
+	// NoSecrets lets env() and file() go without a value where there is none. Such
+	// a Config can be checked, and must not be run.
+	NoSecrets bool
 }
 
 // maxFileValue bounds what file() reads into a setting.
 const maxFileValue = 1 << 20
 
-func functions(env Env, secrets *Secrets) map[string]function.Function {
+func functions(env Env, doc *document) map[string]function.Function {
 	return map[string]function.Function{
-		"env":          envFunction(env, secrets),
-		"file":         fileFunction(env, secrets),
+		"env":          envFunction(env, doc),
+		"file":         fileFunction(env, doc),
 		"format":       stdlib.FormatFunc,
-		"nonsensitive": nonsensitiveFunction(secrets),
+		"nonsensitive": nonsensitiveFunction(doc.secrets),
 	}
 }
 
@@ -42,7 +45,7 @@ func markSecret(secrets *Secrets, v string) cty.Value {
 	return cty.StringVal(v).Mark(sensitive{})
 }
 
-func envFunction(env Env, secrets *Secrets) function.Function {
+func envFunction(env Env, doc *document) function.Function {
 	return function.New(&function.Spec{
 		Params:   []function.Parameter{{Name: "name", Type: cty.String}},
 		VarParam: &function.Parameter{Name: "default", Type: cty.String},
@@ -50,23 +53,28 @@ func envFunction(env Env, secrets *Secrets) function.Function {
 		Impl: func(args []cty.Value, _ cty.Type) (cty.Value, error) {
 			name := args[0].AsString()
 			if v, ok := env.LookupEnv(name); ok {
-				return markSecret(secrets, v), nil
+				return markSecret(doc.secrets, v), nil
 			}
 			if len(args) == 2 {
 				return args[1].Mark(sensitive{}), nil
 			}
-			return cty.NilVal, fmt.Errorf("The environment variable %s is not set. Set it, or give a default: env(%q, \"...\").", name, name)
+			if env.NoSecrets {
+				return doc.withhold("env", name), nil
+			}
+			return cty.NilVal, fmt.Errorf("The environment variable %s is not set. Set it, or give a default: env(%q, \"...\"). twg validate --no-secrets does without it.", name, name)
 		},
 	})
 }
 
-func fileFunction(env Env, secrets *Secrets) function.Function {
+func fileFunction(env Env, doc *document) function.Function {
 	return function.New(&function.Spec{
 		Params: []function.Parameter{{Name: "path", Type: cty.String}},
 		Type:   function.StaticReturnType(cty.String),
 		Impl: func(args []cty.Value, _ cty.Type) (cty.Value, error) {
 			text, err := env.ReadFile(args[0].AsString())
 			switch {
+			case err != nil && env.NoSecrets:
+				return doc.withhold("file", args[0].AsString()), nil
 			case err != nil:
 				return cty.NilVal, fmt.Errorf("The file cannot be read: %w. Relative paths start at the directory that twg was started in.", err)
 			case len(text) > maxFileValue:
@@ -74,7 +82,7 @@ func fileFunction(env Env, secrets *Secrets) function.Function {
 			case !utf8.Valid(text):
 				return cty.NilVal, fmt.Errorf("The file is not UTF-8 text.")
 			}
-			return markSecret(secrets, strings.TrimSuffix(strings.TrimSuffix(string(text), "\n"), "\r")), nil
+			return markSecret(doc.secrets, strings.TrimSuffix(strings.TrimSuffix(strings.TrimPrefix(string(text), "\ufeff"), "\n"), "\r")), nil
 		},
 	})
 }

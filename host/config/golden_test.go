@@ -92,7 +92,7 @@ func check(name, text string, env Env) (*Config, Diagnostics) {
 	diags = append(diags, CheckTogether(asked)...)
 	diags = append(diags, CheckRaws(asked)...)
 	diags.Sort()
-	return c, diags
+	return c, c.Roots(diags)
 }
 
 func ask(name string, s *Settings, diags *Diagnostics) *sdk.Capabilities {

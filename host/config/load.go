@@ -27,7 +27,7 @@ func Load(filename string, src []byte, env Env) (*Config, Diagnostics) {
 	if body == nil {
 		return c, d.diags
 	}
-	d.functions, d.mode = functions(env, d.doc.secrets), env.Mode
+	d.functions, d.mode = functions(env, d.doc), env.Mode
 	d.file(body, c)
 	d.diags = append(d.diags, CheckDelays(c)...)
 	d.diags.Sort()
@@ -74,7 +74,9 @@ func (d *decoder) file(body *hclsyntax.Body, c *Config) {
 }
 
 func (d *decoder) unknownBlock(b *hclsyntax.Block, where string, known []string) {
-	d.problem(b.TypeRange, "Unknown block", fmt.Sprintf("There is no block %q %s. %s", b.Type, where, didYouMean(b.Type, known)))
+	meant, advice := explain(b.Type, true, known)
+	d.doc.doubt(meant, b.TypeRange)
+	d.problem(b.TypeRange, "Unknown block", fmt.Sprintf("There is no block %q %s. %s", b.Type, where, advice))
 }
 
 // labels checks that the block has exactly the labels named, and returns them
@@ -113,6 +115,11 @@ func parse(filename string, src []byte) (*hclsyntax.Body, *decoder) {
 		d := &decoder{doc: newDocument(filename, nil)}
 		d.problem(start, "File too large",
 			fmt.Sprintf("A pipeline file may have at most %d bytes. Split it: twg validate takes several files.", maxFile))
+		return nil, d
+	}
+	if why := unreadable(src); why != "" {
+		d := &decoder{doc: newDocument(filename, nil)}
+		d.problem(start, "File not saved as plain text", why)
 		return nil, d
 	}
 	tokens, _ := hclsyntax.LexConfig(src, filename, hcl.InitialPos)

@@ -12,6 +12,7 @@ import (
 func (d *decoder) pipeline(b *hclsyntax.Block) *Pipeline {
 	p := &Pipeline{Name: d.labels(b, "name")[0], Topics: map[string]sdk.Granularity{}, topicPlaces: map[string]place{}}
 	p.place = place{doc: d.doc, def: b.DefRange()}
+	d.doc.pipelines = append(d.doc.pipelines, b.Range())
 	p.attrs = decodeAttributes(d, b.Body, "in a pipeline block", pipelineAttributes, p, nil)
 	for _, inner := range b.Body.Blocks {
 		switch inner.Type {
@@ -43,6 +44,9 @@ func (d *decoder) addSource(p *Pipeline, b *hclsyntax.Block) {
 	s := &Source{Plugin: d.labels(b, "plugin")[0]}
 	s.place = place{doc: d.doc, def: b.DefRange()}
 	s.attrs = decodeAttributes(d, b.Body, "in a source block", sourceAttributes, s, inConfig(b))
+	if s.Plugin == "" {
+		d.doc.doubt("source", b.DefRange())
+	}
 	s.Settings = d.settings(b)
 	if p.Source != nil {
 		d.problem(b.DefRange(), "Second source", "A pipeline has one source. Write a second pipeline block in the same file for the other.")
@@ -91,10 +95,7 @@ func (d *decoder) addRecovery(p *Pipeline, b *hclsyntax.Block) {
 // inConfig explains an attribute that was probably meant for the plugin.
 func inConfig(b *hclsyntax.Block) func(string) string {
 	return func(name string) string {
-		if name == "config" {
-			return "config is a block: write config { ... }, without an equals sign."
-		}
-		if b.Type == "sink" && slices.ContainsFunc(sinkAttributes, func(a attribute[*Sink]) bool { return editDistance(name, a.name) < 3 }) {
+		if b.Type == "sink" && closest(name, namesOf(sinkAttributes)) != "" || slices.Contains(namesOf(pipelineAttributes), name) {
 			return ""
 		}
 		return "The plugin's own settings stand inside config { ... }."
@@ -103,7 +104,7 @@ func inConfig(b *hclsyntax.Block) func(string) string {
 
 // settings takes a block's config block.
 func (d *decoder) settings(b *hclsyntax.Block) *Settings {
-	s := &Settings{doc: d.doc, ctx: d.context(), def: b.DefRange(), body: &hclsyntax.Body{}}
+	s := &Settings{doc: d.doc, ctx: d.context(), def: b.DefRange(), body: &hclsyntax.Body{}, outer: b}
 	seen := false
 	for _, inner := range b.Body.Blocks {
 		switch {

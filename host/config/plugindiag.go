@@ -1,7 +1,10 @@
 package config
 
 import (
+	"slices"
 	"strconv"
+	"strings"
+	"unicode"
 
 	"github.com/hashicorp/hcl/v2"
 	"github.com/hashicorp/hcl/v2/hclsyntax"
@@ -11,13 +14,28 @@ import (
 )
 
 // FromPlugin puts a plugin's own diagnostics where the settings stand that
-// they are about.
+// they are about. It leaves out what follows from a setting that the plugin did
+// not get as it was meant.
 func (s *Settings) FromPlugin(ds sdk.Diagnostics) Diagnostics {
 	var out Diagnostics
 	for _, d := range ds {
-		out = append(out, s.doc.fromPlugin(s.locate(d.Path), d))
+		if !slices.ContainsFunc(s.unread, func(path []string) bool { return concerns(d, path) }) {
+			out = append(out, s.doc.fromPlugin(s.locate(d.Path), d))
+		}
 	}
 	return out
+}
+
+// Complete reports whether CheckSettings found all settings as they were meant.
+// If not, what the plugin says that it can do may be wrong.
+func (s *Settings) Complete() bool { return len(s.unread) == 0 }
+
+// concerns reports whether a diagnostic is about a setting, what it is a part of
+// or a part of it, or names it.
+func concerns(d sdk.Diagnostic, setting []string) bool {
+	n := min(len(d.Path), len(setting))
+	words := strings.FieldsFunc(d.Detail, func(r rune) bool { return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	return slices.Equal(d.Path[:n], setting[:n]) || slices.Contains(words, setting[len(setting)-1])
 }
 
 // locate is the tightest range that the path leads to.

@@ -3,7 +3,6 @@ package config
 import (
 	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -18,22 +17,27 @@ import (
 
 // Settings is a config block that has not been checked yet.
 type Settings struct {
-	doc  *document
-	body *hclsyntax.Body
-	ctx  *hcl.EvalContext
-	def  hcl.Range
+	doc   *document
+	body  *hclsyntax.Body
+	ctx   *hcl.EvalContext
+	def   hcl.Range
+	outer *hclsyntax.Block // the source or sink
+	// unread are the paths of settings that the plugin does not get as they were
+	// meant. CheckSettings finds them.
+	unread [][]string
 }
 
 // CheckSettings holds a config block against its plugin's schema. The settings
 // may be given to the plugin only if there is no error; they hold secrets.
 func CheckSettings(s *Settings, schema []sdk.Attribute) (sdk.Settings, Diagnostics) {
 	c := settingsCheck{Settings: s, out: map[string]json.RawMessage{}}
-	for _, b := range s.body.Blocks {
-		c.problem(b.TypeRange, "Unexpected block", fmt.Sprintf("Plugin settings are attributes. Write %s = { ... }.", b.Type))
-	}
-	c.unknown(schema)
+	s.unread = nil
+	c.strays(schema)
 	for _, a := range schema {
-		c.attribute(a)
+		before := len(c.diags)
+		if c.attribute(a); len(c.diags) > before || c.out[a.Name] == nil && slices.Contains(c.meant, a.Name) {
+			s.unread = append(s.unread, []string{a.Name})
+		}
 	}
 	text, err := json.Marshal(c.out)
 	if err != nil {
@@ -47,26 +51,13 @@ type settingsCheck struct {
 	*Settings
 	out   map[string]json.RawMessage
 	diags Diagnostics
-	// misspelt are settings that are there under a wrong name.
-	misspelt []string
+	// meant are settings that are there under a wrong name, in a wrong place, or
+	// without a value.
+	meant []string
 }
 
 func (c *settingsCheck) problem(r hcl.Range, summary, detail string) {
 	c.diags = append(c.diags, c.doc.errorAt(r, summary, detail))
-}
-
-func (c *settingsCheck) unknown(schema []sdk.Attribute) {
-	var known []string
-	for _, a := range schema {
-		known = append(known, a.Name)
-	}
-	for _, name := range slices.Sorted(maps.Keys(c.body.Attributes)) {
-		if !slices.Contains(known, name) {
-			c.problem(c.body.Attributes[name].NameRange, "Unknown setting",
-				fmt.Sprintf("The plugin has no setting %q. %s", name, didYouMean(name, known)))
-			c.misspelt = append(c.misspelt, closest(name, known))
-		}
-	}
 }
 
 // attribute checks one setting and puts it into the settings.
@@ -86,6 +77,7 @@ func (c *settingsCheck) attribute(a sdk.Attribute) {
 	}
 	v, ok := evaluator{c.doc, c.ctx, c.problem}.eval(got.Expr)
 	if !ok {
+		c.meant = append(c.meant, a.Name)
 		return
 	}
 	c.doc.secrets.learn(a, v)
@@ -94,7 +86,7 @@ func (c *settingsCheck) attribute(a sdk.Attribute) {
 }
 
 func (c *settingsCheck) require(a sdk.Attribute, r hcl.Range) {
-	if a.Required && !slices.Contains(c.misspelt, a.Name) {
+	if a.Required && !slices.Contains(c.meant, a.Name) {
 		detail := fmt.Sprintf("The plugin needs %q: %s.", a.Name, strings.TrimSuffix(a.Doc, "."))
 		if a.Sensitive {
 			detail += fmt.Sprintf(" Keep it out of the file: %s = env(\"...\").", a.Name)
@@ -115,6 +107,9 @@ func (c *settingsCheck) convert(a sdk.Attribute, got *hclsyntax.Attribute, v cty
 	if converted.IsNull() {
 		c.require(a, got.Expr.Range())
 		return
+	}
+	if !converted.IsWhollyKnown() && len(c.doc.withheld) > 0 {
+		converted = c.standIn(got, converted)
 	}
 	if !converted.IsWhollyKnown() {
 		c.problem(got.Expr.Range(), "No value", "The value cannot be known before the pipeline runs.")

@@ -17,12 +17,21 @@ func didYouMean(name string, candidates []string) string {
 	return "There are: " + strings.Join(candidates, ", ") + "."
 }
 
+// Guess is a question for the candidate that name was probably meant to be, to
+// stand before another sentence; empty if none is near.
+func Guess(name string, candidates []string) string {
+	if best := closest(name, candidates); best != "" {
+		return fmt.Sprintf("Did you mean %q? ", best)
+	}
+	return ""
+}
+
 // closest returns the candidate within two slips of name, or one that begins
-// with it; empty: none.
+// with it, whatever their case; empty: none.
 func closest(name string, candidates []string) string {
 	best, distance := "", 3
 	for _, c := range candidates {
-		d := editDistance(name, c)
+		d := editDistance(strings.ToLower(name), strings.ToLower(c))
 		if len(name) >= 3 && strings.HasPrefix(c, name) {
 			d = min(d, 2)
 		}

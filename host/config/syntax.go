@@ -1,7 +1,11 @@
 package config
 
 import (
+	"bytes"
+	"cmp"
+	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/hashicorp/hcl/v2"
 )
@@ -15,6 +19,7 @@ var inOtherWords = map[string]string{
 	"Argument or block definition required": `Write an attribute, name = value, or a block, name "label" { ... }. A pipeline file is neither JSON nor YAML.`,
 	"Invalid block definition":              `A block is name "label" { ... }, its first brace on the same line. If this is to be an attribute, the equals sign is missing: name = value.`,
 	"Argument definition required":          `In braces on a single line there may be one attribute and no block. Give each attribute and each block a line of its own.`,
+	openInterpolation:                       `In text, ${ begins an expression, and its closing brace is missing. For the characters themselves write $${.`,
 	"Invalid expression":                    valueMissing,
 	"Invalid character":                     valueMissing,
 }
@@ -30,12 +35,12 @@ func wording(x *hcl.Diagnostic) string {
 	return ours
 }
 
-// syntax takes over the parser's diagnostics: one a place, since what follows
+// syntax takes over the parser's diagnostics: one a line, since what follows
 // there is about the same slip. Their details are about form; the parser has no
 // values yet.
 func (d *decoder) syntax(diags hcl.Diagnostics) {
-	quotes, places := false, map[hcl.Pos]bool{}
-	for _, x := range diags {
+	quotes, places := false, map[int]bool{}
+	for _, x := range slices.SortedStableFunc(slices.Values(diags), causesFirst) {
 		if len(d.diags) == maxSyntax {
 			break
 		}
@@ -45,10 +50,43 @@ func (d *decoder) syntax(diags hcl.Diagnostics) {
 		}
 		// A quote that is not closed makes every line after it wrong.
 		unclosed := x.Summary == "Invalid multi-line string"
-		if places[r.Start] || unclosed && quotes {
+		follows := places[r.Start.Line] || unclosed && quotes
+		places[r.Start.Line], quotes = true, quotes || unclosed
+		if follows {
 			continue
 		}
-		places[r.Start], quotes = true, quotes || unclosed
-		d.problem(r, x.Summary, wording(x))
+		d.problem(r, x.Summary, cmp.Or(pasted(r.SliceBytes(d.doc.src)), wording(x)))
 	}
+}
+
+const openInterpolation = "Unclosed template interpolation sequence"
+
+// causesFirst puts an open ${ before the missing quote that the parser makes of it.
+func causesFirst(a, b *hcl.Diagnostic) int {
+	rank := map[string]int{openInterpolation: -1}
+	return rank[a.Summary] - rank[b.Summary]
+}
+
+// unreadable says how an editor has saved a file wrongly as a whole; empty: it has not.
+func unreadable(src []byte) string {
+	switch {
+	case bytes.IndexByte(src[:min(len(src), 4)], 0) >= 0:
+		return "It looks like UTF-16. Save it as UTF-8."
+	case !bytes.Contains(src, []byte("\n")) && bytes.Count(src, []byte("\r")) > 1:
+		return "Its lines end with a carriage return alone. Save it with LF or CRLF."
+	}
+	return ""
+}
+
+// pasted names a character that looks like the right one; empty: text is none.
+func pasted(text []byte) string {
+	switch r, size := utf8.DecodeRune(text); {
+	case strings.ContainsRune("“”„‘’", r):
+		return `This is a typographic quote. Write a straight one: ".`
+	case strings.ContainsRune("\u00a0\u202f\u200b", r):
+		return "This is a no-break or zero-width space, as copied from a web page. Write an ordinary space."
+	case r == utf8.RuneError && size == 1:
+		return "This character is not UTF-8. Save the file as UTF-8."
+	}
+	return ""
 }

@@ -101,15 +101,15 @@ var recoveryAttributes = []attribute[*Recovery]{
 
 // oneOf sets a word that must be one of those given.
 func oneOf[T ~string](into *T, v cty.Value, words ...T) error {
-	quoted := make([]string, len(words))
+	plain, quoted := make([]string, len(words)), make([]string, len(words))
 	for i, w := range words {
 		if v.AsString() == string(w) {
 			*into = w
 			return nil
 		}
-		quoted[i] = fmt.Sprintf("%q", w)
+		plain[i], quoted[i] = string(w), fmt.Sprintf("%q", w)
 	}
-	return errors.New("Write one of: " + strings.Join(quoted, ", ") + ".")
+	return errors.New(Guess(v.AsString(), plain) + "Write one of: " + strings.Join(quoted, ", ") + ".")
 }
 
 func setGranularity(into *sdk.Granularity, v cty.Value) error {

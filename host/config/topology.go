@@ -30,8 +30,9 @@ func (d *decoder) topology(p *Pipeline) {
 func (d *decoder) acceptLoss(p *Pipeline) {
 	for _, name := range p.AcceptLoss {
 		if name != p.Source.Plugin {
+			d.doc.doubt("accept_loss", p.def)
 			d.problem(p.at("accept_loss"), "Unknown source in accept_loss",
-				fmt.Sprintf("It names source plugins whose records may be lost. This pipeline's source is %q.", p.Source.Plugin))
+				fmt.Sprintf("It names source plugins whose records may be lost. This pipeline's source is %q: write accept_loss = [%[1]q], or take it away.", p.Source.Plugin))
 		}
 	}
 }
@@ -39,21 +40,20 @@ func (d *decoder) acceptLoss(p *Pipeline) {
 // gates checks that exactly one sink gates (G2), and that secondaries have
 // one to be rebuilt from.
 func (d *decoder) gates(p *Pipeline) {
-	var gates []*Sink
-	raw := slices.ContainsFunc(p.Sinks, func(s *Sink) bool { return s.Role == SinkPrimaryRaw })
-	for _, s := range p.Sinks {
-		switch {
-		case s.Gates():
-			gates = append(gates, s)
-		case !raw:
-			d.problem(s.at("role"), "Secondary without primary-raw",
-				fmt.Sprintf(`Sink %q may fall behind only because a primary-raw sink holds every record. Give another sink role = "primary-raw", or take this role away.`, s.Name))
-		}
+	raw := slices.IndexFunc(p.Sinks, func(s *Sink) bool { return s.Role == SinkPrimaryRaw })
+	if others := p.Secondaries(); raw < 0 && len(others) > 0 {
+		d.problem(others[0].at("role"), "Secondary without primary-raw",
+			fmt.Sprintf(`Sink %q may fall behind only because a primary-raw sink holds every record. Give another sink role = "primary-raw", or take this role away.`, others[0].Name))
 	}
-	for i, s := range gates {
-		if i > 0 {
+	gate, advice := p.Gate(), `Give that one role = "primary-raw" and this one`
+	if raw >= 0 {
+		gate, advice = p.Sinks[raw], "Give this one"
+	}
+	for _, s := range p.Sinks {
+		if s.Gates() && s != gate {
+			d.doc.doubt(oneGate, s.def)
 			d.problem(s.def, "Second gating sink",
-				fmt.Sprintf(`The source's position waits for one sink, and %q gates already. Give that one role = "primary-raw" and this one role = "secondary", or write a second pipeline for this one, with a source block of its own (for Kafka: another group).`, gates[0].Name))
+				fmt.Sprintf(`The source's position waits for one sink, and %q gates already. %s role = "secondary", or write a second pipeline for this one, with a source block of its own (for Kafka: another group).`, gate.Name, advice))
 		}
 	}
 }
