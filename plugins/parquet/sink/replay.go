@@ -22,7 +22,7 @@ import (
 // their spans together are the spans that are returned.
 func (s *Sink) Replay(ctx context.Context, w sdk.Window, f func(*sdk.Batch) error) ([]sdk.Span, error) {
 	r := &replay{stream: w.Stream, give: f}
-	pieces, err := withLog(ctx, s, func(l *dirlog.Log) ([]dirlog.Piece, error) {
+	pieces, err := withLog(ctx, s, reading, func(l *dirlog.Log) ([]dirlog.Piece, error) {
 		r.log = l
 		return l.Pieces(ctx, w.Stream, coverage.Interval{From: w.From, Next: w.Next})
 	})
@@ -43,7 +43,7 @@ func (s *Sink) Replay(ctx context.Context, w sdk.Window, f func(*sdk.Batch) erro
 	if err != nil {
 		err = linklog.OpError(fmt.Sprintf("replay [%d,%d) of %s", w.From, w.Next, w.Stream), err)
 	}
-	return r.read, err
+	return r.read, s.judge(s.settings(), replaying, err)
 }
 
 // replay is a Replay on its way.

@@ -23,7 +23,7 @@ func (w *writer) seal(ctx context.Context) {
 		for f := w.take(); f != nil; f = w.take() {
 			rb, err := w.commit(ctx, f)
 			f.discard()
-			w.settle(f, rb, err)
+			w.settle(f, rb, w.judge(err))
 		}
 		if w.finished() {
 			return

@@ -13,13 +13,15 @@ import (
 	"github.com/twg-io/twg/plugins/parquet/disk"
 	"github.com/twg-io/twg/plugins/parquet/lanes"
 	"github.com/twg-io/twg/plugins/parquet/repair"
+	"github.com/twg-io/twg/plugins/parquet/trouble"
 	"github.com/twg-io/twg/sdk"
 )
 
 // Sink implements sdk.Sink, sdk.Replayer and sdk.RecoveryStore.
 type Sink struct {
-	dial   func(path string, create bool) (disk.Dir, error)
-	warned sync.Once // of old files
+	dial    func(path string, create bool) (disk.Dir, error)
+	warned  sync.Once // of old files
+	trouble trouble.Watch
 
 	mu     sync.Mutex // held while a log is opened
 	set    *Settings
@@ -55,17 +57,31 @@ func (s *Sink) open(ctx context.Context) (*dirlog.Log, Settings, error) {
 	if s.log != nil && s.log.Broken() == nil {
 		return s.log, *s.set, nil
 	}
-	dir, err := s.dial(s.set.Dir, s.set.Create)
-	if err != nil {
-		return nil, Settings{}, &sdk.Error{Op: "open directory " + s.set.Dir, Kind: sdk.KindRetryable, Scope: sdk.ScopeSession, Err: err}
-	}
-	l, err := dirlog.Open(ctx, dir)
-	if err != nil {
-		dir.Close()
+	l, err := s.openLog(ctx)
+	if err = s.judge(*s.set, opening, err); err != nil {
 		return nil, Settings{}, err
 	}
 	s.log = l // a broken one may still be in use by its session
 	return l, *s.set, nil
+}
+
+func (s *Sink) openLog(ctx context.Context) (*dirlog.Log, error) {
+	dir, err := s.dial(s.set.Dir, s.set.Create)
+	if err != nil {
+		return nil, sdk.Errorf(sdk.KindRetryable, "open directory "+s.set.Dir, "%w", err)
+	}
+	l, err := dirlog.Open(ctx, dir)
+	if err != nil {
+		dir.Close()
+	}
+	return l, err
+}
+
+// settings are there once the log was opened.
+func (s *Sink) settings() Settings {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return *s.set
 }
 
 // warnOfOldFiles gives advice only: a file that it cannot read is reported by
@@ -88,7 +104,7 @@ func (s *Sink) Open(ctx context.Context, ses sdk.Session) (sdk.Writer, error) {
 		return nil, err
 	}
 	s.warned.Do(func() { warnOfOldFiles(ctx, l) })
-	w, err := newWriter(l, set, ses)
+	w, err := newWriter(l, set, ses, func(err error) error { return s.judge(set, writing, err) })
 	if err != nil {
 		return nil, err
 	}

@@ -22,6 +22,8 @@ type writer struct {
 	set Settings
 	ses sdk.Session
 	opt rawfile.Options
+	// judge is told how each file ended, and decides whether an error is fatal.
+	judge func(error) error
 
 	stop context.CancelFunc // ends the sealer's waits
 	wake chan struct{}      // the sealer has something to do
@@ -42,14 +44,14 @@ type writer struct {
 	silent    bool // no Report any more
 }
 
-func newWriter(l *dirlog.Log, set Settings, ses sdk.Session) (*writer, error) {
+func newWriter(l *dirlog.Log, set Settings, ses sdk.Session, judge func(error) error) (*writer, error) {
 	opt, err := set.rawOptions()
 	if err != nil {
 		return nil, err
 	}
 	ctx, stop := context.WithCancel(context.Background())
 	w := &writer{
-		log: l, set: set, ses: ses, opt: opt, stop: stop,
+		log: l, set: set, ses: ses, opt: opt, judge: judge, stop: stop,
 		wake:  make(chan struct{}, 1),
 		age:   time.NewTimer(set.MaxFileAge),
 		done:  make(chan struct{}),
@@ -72,6 +74,7 @@ func (w *writer) Write(ctx context.Context, b *sdk.Batch) error {
 		w.dueIn(w.set.MaxFileAge)
 	}
 	if err := w.add(b); err != nil {
+		err = w.judge(err)
 		w.end(err)
 		w.silence()
 		return fmt.Errorf("write batch %d to %s: %w", b.Seq, w.log.Path(), err)
