@@ -27,6 +27,7 @@ type secondary struct {
 const rawFirstText = `pipeline "bench" {
   role             = %q
   max_record_bytes = "1MiB"
+  max_ack_delay    = "10s"
   source "kafka-source" {
     config {
       brokers = [%q]

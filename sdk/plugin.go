@@ -1,5 +1,7 @@
 package sdk
 
+import "time"
+
 // Plugin is what sources and sinks have in common.
 type Plugin interface {
 	// Describe says what the plugin is. It must not do I/O.
@@ -124,6 +126,10 @@ type Capabilities struct {
 	// HoldsUntilClose: receipts come when a file, not a batch, is complete;
 	// the host must send Flush to get them earlier.
 	HoldsUntilClose bool
+	// MaxFileAge, with HoldsUntilClose: the sink completes a file by itself this
+	// long after its first batch, and the host leaves it that time unless it
+	// needs the receipts. Call the setting for it max_file_age. Zero: not said.
+	MaxFileAge time.Duration
 	// Targets are what the sink writes to, for people: "directory ./out".
 	Targets []string
 	// CanonicalTargets are the same, each by one name however the settings

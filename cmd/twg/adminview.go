@@ -24,7 +24,8 @@ func (p *looked) view(secrets *config.Secrets) view.Pipeline {
 		Records: s.Records, Bytes: s.Bytes, Alarms: int64(s.Alarms),
 		Gate: view.Gate{
 			InFlightBytes: s.InFlight, InFlightBatches: int64(o.Batches), Oldest: o.Oldest, Durable: o.Uncommitted,
-			Commits: o.Commits, CommitFailures: o.CommitFailures, CommitFailed: view.Fault{Text: hide(o.CommitError), Since: o.CommitSince},
+			FileAgeSeconds: p.run.fileAge(p.run.gate()).Seconds(),
+			Commits:        o.Commits, CommitFailures: o.CommitFailures, CommitFailed: view.Fault{Text: hide(o.CommitError), Since: o.CommitSince},
 		},
 		Sink:    sinkView(p, hide),
 		Streams: []view.Stream{}, Plugins: p.plugins(secrets), Flow: flowView(p),

@@ -70,6 +70,7 @@ func TestViewLeavesNothingOut(t *testing.T) {
 	p := looked{status: told(now), answered: now, since: map[string]time.Time{"lake": now}, run: &pipelineRun{pipe: new(pipeline.Pipeline), checkedPipeline: &checkedPipeline{
 		Pipeline: &config.Pipeline{Name: "p", Role: config.RoleBoth}, source: &checkedPlugin{name: "numbers"}, sinks: []checkedSink{{Sink: &config.Sink{Name: "m"}}},
 	}}}
+	p.run.sinks[0].plugin = &checkedPlugin{caps: sdk.Capabilities{HoldsUntilClose: true, MaxFileAge: time.Minute}}
 	v := p.view(&config.Secrets{})
 	for _, part := range []any{*v.Flow, v.Gate, v.Sink, v.Lanes[0]} {
 		x := reflect.ValueOf(part)

@@ -85,6 +85,7 @@ func assemble(ctx context.Context, l launcher, p *checkedPipeline, start *startu
 		if err != nil {
 			return cfg, cannotRun(p, s.plugin, err)
 		}
+		lane.FileAge = p.fileAge(s)
 		cfg.Secondaries = append(cfg.Secondaries, lane)
 	}
 	return cfg, nil
@@ -128,7 +129,7 @@ func pipelineConfig(p *checkedPipeline) pipeline.Config {
 		Name: p.Name, Owner: owner(), Role: pipelineRole(p.Role),
 		SinkCaps:    p.gate().plugin.caps,
 		Granularity: p.Granularity, TopicGranularity: p.Topics,
-		MemoryBudget: p.MemoryBudget, MaxAckDelay: p.MaxAckDelay, ShutdownTimeout: p.ShutdownTimeout,
+		MemoryBudget: p.MemoryBudget, MaxAckDelay: p.MaxAckDelay, FileAge: p.fileAge(p.gate()), ShutdownTimeout: p.ShutdownTimeout,
 		Limits: limits, OnGap: onGap, OnDivergence: onDivergence, FlowControl: flowControl(&p.Flow),
 		Recovery: pipeline.Recovery{
 			WindowRows: r.WindowRows, WindowDuration: r.WindowDuration, LeaseTTL: r.LeaseTTL, Budget: r.Budget, Interval: r.Interval,

@@ -98,6 +98,7 @@ func (f *checkedFile) pipeline(ctx context.Context, l launcher, p *config.Pipeli
 			k.plugin = f.plugin(ctx, l, sdk.KindSink, s.Plugin, s.Settings, s.Problem)
 		}
 		if k.plugin != nil {
+			f.diags = append(f.diags, config.CheckFileAge(p, s, k.plugin.caps)...)
 			f.diags = append(f.diags, config.CheckStuck(p, s, k.plugin.description.Schema, k.plugin.settings)...)
 		}
 		out.sinks = append(out.sinks, k)

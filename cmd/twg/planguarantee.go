@@ -21,7 +21,8 @@ func guarantee(p *checkedPipeline) []string {
 		out = append(out, movement(p)...)
 	}
 	caps := gate.plugin.caps
-	if caps.HoldsUntilClose && p.Role != config.RoleRecovery {
+	out = append(out, fileAgeNotes(p)...)
+	if caps.HoldsUntilClose && caps.MaxFileAge == 0 && p.Role != config.RoleRecovery {
 		out = append(out, fmt.Sprintf("The sink confirms when a file is complete; the host asks for it after %s at the latest.", p.MaxAckDelay))
 	}
 	if caps.AppendOnly {

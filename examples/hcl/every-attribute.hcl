@@ -52,7 +52,7 @@ pipeline "orders" {
       compression    = "zstd"
       max_file_bytes = "128MiB"
       max_file_rows  = 500000
-      max_file_age   = "30s"
+      max_file_age   = "10s"
     }
   }
 }

@@ -46,8 +46,11 @@ type Config struct {
 	// MaxAckDelay is how long a batch may wait for its receipt before a Flush
 	// asks for it.
 	MaxAckDelay time.Duration
-	Limits      sdk.Limits
-	Logger      *slog.Logger
+	// FileAge is how long the sink is left to complete a file by itself before
+	// MaxAckDelay begins to count.
+	FileAge time.Duration
+	Limits  sdk.Limits
+	Logger  *slog.Logger
 	// Sent hears of each batch that a session is sent, Answered how long it was
 	// until the last of its answers came. They are called one at a time, and must
 	// neither block nor call the lane.

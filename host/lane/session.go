@@ -348,7 +348,7 @@ func (l *Lane) flushDue(ses *session) uint64 {
 	if ses.flushed == ses.seq || len(ses.sent) == 0 && len(ses.written) == 0 {
 		return 0
 	}
-	if ses.pending <= l.cfg.Buffer/2 && time.Since(ses.oldest) < l.cfg.MaxAckDelay && !(l.drain && len(l.queue) == 0) && !ses.written.full() && !l.waits(ses) {
+	if ses.pending <= l.cfg.Buffer/2 && !l.overdue(ses) && !(l.drain && len(l.queue) == 0) && !ses.written.full() && !l.waits(ses) {
 		return 0
 	}
 	ses.flushed, ses.pending = ses.seq, 0

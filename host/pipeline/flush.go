@@ -21,7 +21,7 @@ func (p *Pipeline) flushIfDue() {
 	}
 	switch {
 	case p.flow.pressure.Paused() || p.stopping != nil || len(p.revokes) > 0 || len(p.gapped) > 0 ||
-		p.cfg.UntilCaughtUp && p.allReceived() || time.Since(o.oldestUnasked()) >= p.cfg.MaxAckDelay:
+		p.cfg.UntilCaughtUp && p.allReceived() || time.Since(o.oldestUnasked()) >= p.fileAge()+p.cfg.MaxAckDelay:
 		o.flush(o.lastSeq)
 	case o.ses.isBelow(o.unasked.charge - p.flow.adm.Limit()/2):
 		// Only what the sink has got, or is about to: it would wait for the rest.

@@ -30,7 +30,7 @@ func (p *Pipeline) newLanes() {
 			Name: s.Name, Pipeline: p.cfg.Name, Owner: p.cfg.Owner, Sink: s.Sink, DurableFlush: s.Caps.FlushesLater(), Store: store,
 			Check: p.checkOf(s, s.Sink), CheckEvery: recovery.CheckEvery,
 			Buffer: orDefault(s.Buffer, DefaultLaneBuffer), Weigh: p.charge, Attempts: orDefault(s.Attempts, DefaultLaneAttempts),
-			MaxAckDelay: p.cfg.MaxAckDelay, Patient: p.cfg.UntilCaughtUp, Limits: p.cfg.Limits, Logger: p.log,
+			MaxAckDelay: p.cfg.MaxAckDelay, FileAge: s.FileAge, Patient: p.cfg.UntilCaughtUp, Limits: p.cfg.Limits, Logger: p.log,
 		}))
 	}
 }

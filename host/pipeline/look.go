@@ -61,7 +61,7 @@ func (p *Pipeline) lookForStuck(now time.Time) {
 	signs := flow.Signs{Memory: c.memory(), Fill: float64(c.fill) / float64(c.adm.Budget()), Progress: c.answers > c.seenAnswers}
 	c.seenAnswers = c.answers
 	signs.Failing = p.out.ses == nil || now.Sub(c.failed) <= longestPause // the next attempt may be that far
-	signs.Work = signs.Memory >= p.cfg.FlowControl.Stuck.Memory && p.hasWork()
+	signs.Work = signs.Memory >= p.cfg.FlowControl.Stuck.Memory && p.hasWork() && !p.fillingFile()
 	level := c.stuck.Observe(now, signs)
 	if level == before || p.stopping != nil {
 		return

@@ -71,6 +71,9 @@ type Config struct {
 	// MaxAckDelay is how long a batch may wait for its receipt before a Flush
 	// asks for it.
 	MaxAckDelay time.Duration
+	// FileAge is how long the sink is left to complete a file by itself before
+	// MaxAckDelay begins to count.
+	FileAge time.Duration
 	// ShutdownTimeout bounds a graceful stop, the closing of both plugins'
 	// sessions included.
 	ShutdownTimeout time.Duration

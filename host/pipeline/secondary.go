@@ -36,6 +36,8 @@ type Secondary struct {
 	// lane gives it up, for recovery to send again; zero is
 	// DefaultLaneAttempts.
 	Attempts int
+	// FileAge is as in Config.
+	FileAge time.Duration
 }
 
 // Recovery says how much of raw is rebuilt at a time. Zero values are the

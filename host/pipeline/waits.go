@@ -133,7 +133,7 @@ func (p *Pipeline) receiptWait() Wait {
 		w.Since = latest(w.Since, p.out.askedAt)
 	default:
 		w.Reason, w.Routine = "records become durable when the sink completes its file", true
-		w.Until = p.out.oldestUnasked().Add(p.cfg.MaxAckDelay)
+		w.Until = p.out.oldestUnasked().Add(cmp.Or(p.fileAge(), p.cfg.MaxAckDelay))
 	}
 	return w
 }

@@ -1096,7 +1096,10 @@ type Capabilities struct {
 	// without a name ("") says what its target holds now.
 	OwnCoverage bool `protobuf:"varint,19,opt,name=own_coverage,json=ownCoverage,proto3" json:"own_coverage,omitempty"`
 	// For people: the safeguards that these settings turn off.
-	GivesUp       []string `protobuf:"bytes,20,rep,name=gives_up,json=givesUp,proto3" json:"gives_up,omitempty"`
+	GivesUp []string `protobuf:"bytes,20,rep,name=gives_up,json=givesUp,proto3" json:"gives_up,omitempty"`
+	// With holds_until_close: the sink completes a file by itself this long after
+	// its first batch. 0: not said.
+	MaxFileAgeMs  int64 `protobuf:"varint,21,opt,name=max_file_age_ms,json=maxFileAgeMs,proto3" json:"max_file_age_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1269,6 +1272,13 @@ func (x *Capabilities) GetGivesUp() []string {
 		return x.GivesUp
 	}
 	return nil
+}
+
+func (x *Capabilities) GetMaxFileAgeMs() int64 {
+	if x != nil {
+		return x.MaxFileAgeMs
+	}
+	return 0
 }
 
 // Memory that a plugin's process takes besides what any such process does, as
@@ -7062,7 +7072,7 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x11ConfigureResponse\x128\n" +
 	"\fcapabilities\x18\x01 \x01(\v2\x14.twg.v1.CapabilitiesR\fcapabilities\x124\n" +
 	"\vdiagnostics\x18\x02 \x03(\v2\x12.twg.v1.DiagnosticR\vdiagnostics\x12\x1a\n" +
-	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\xaa\x05\n" +
+	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\xd1\x05\n" +
 	"\fCapabilities\x122\n" +
 	"\bposition\x18\x01 \x01(\x0e2\x16.twg.v1.PositionRegimeR\bposition\x12&\n" +
 	"\x06origin\x18\x02 \x01(\x0e2\x0e.twg.v1.OriginR\x06origin\x12\x18\n" +
@@ -7089,7 +7099,8 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x11canonical_targets\x18\x11 \x03(\tR\x10canonicalTargets\x12&\n" +
 	"\x06memory\x18\x12 \x01(\v2\x0e.twg.v1.MemoryR\x06memory\x12!\n" +
 	"\fown_coverage\x18\x13 \x01(\bR\vownCoverage\x12\x19\n" +
-	"\bgives_up\x18\x14 \x03(\tR\agivesUp\"\x89\x01\n" +
+	"\bgives_up\x18\x14 \x03(\tR\agivesUp\x12%\n" +
+	"\x0fmax_file_age_ms\x18\x15 \x01(\x03R\fmaxFileAgeMs\"\x89\x01\n" +
 	"\x06Memory\x12\x1f\n" +
 	"\vusual_bytes\x18\x01 \x01(\x03R\n" +
 	"usualBytes\x12#\n" +

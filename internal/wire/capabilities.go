@@ -1,6 +1,8 @@
 package wire
 
 import (
+	"time"
+
 	"github.com/twg-io/twg/internal/twgpb"
 	"github.com/twg-io/twg/sdk"
 )
@@ -28,7 +30,7 @@ func toCapabilities(c sdk.Capabilities) *twgpb.Capabilities {
 		MaxBatchBytes: c.MaxBatchBytes, HoldsUntilClose: c.HoldsUntilClose, Targets: c.Targets, CanonicalTargets: c.CanonicalTargets,
 		GivesUp: c.GivesUp,
 		Topics:  each(c.Topics, func(s string) []byte { return []byte(s) }), Shares: c.Shares, Renames: c.Renames,
-		Memory: toMemory(c.Memory),
+		Memory: toMemory(c.Memory), MaxFileAgeMs: c.MaxFileAge.Milliseconds(),
 	}
 }
 
@@ -42,7 +44,7 @@ func fromCapabilities(c *twgpb.Capabilities) (sdk.Capabilities, error) {
 		MaxBatchBytes: c.GetMaxBatchBytes(), HoldsUntilClose: c.GetHoldsUntilClose(), Targets: c.GetTargets(), CanonicalTargets: c.GetCanonicalTargets(),
 		GivesUp: c.GetGivesUp(),
 		Topics:  each(c.GetTopics(), func(b []byte) string { return string(b) }), Shares: c.GetShares(), Renames: c.GetRenames(),
-		Memory: fromMemory(c.GetMemory()),
+		Memory: fromMemory(c.GetMemory()), MaxFileAge: fromFileAge(c.GetMaxFileAgeMs()),
 	}
 	var ok bool
 	if out.Position, ok = keyOf(regimes, c.GetPosition()); !ok {
@@ -52,6 +54,12 @@ func fromCapabilities(c *twgpb.Capabilities) (sdk.Capabilities, error) {
 		return out, violation("origin %d is not known", c.GetOrigin())
 	}
 	return out, nil
+}
+
+// fromFileAge bounds an age at a year, so that sums with it cannot overflow.
+func fromFileAge(ms int64) time.Duration {
+	const year = 365 * 24 * time.Hour
+	return time.Duration(min(max(ms, 0), year.Milliseconds())) * time.Millisecond
 }
 
 func keyOf[K, V comparable](m map[K]V, v V) (K, bool) {

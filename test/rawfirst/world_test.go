@@ -65,12 +65,13 @@ func newWorld(t *testing.T) *world {
 }
 
 // sooner is a copy of the example that does not wait for as long for a host that has
-// died.
+// died, or for a file to fill.
 func sooner(t *testing.T, example string) string {
 	t.Helper()
 	text, err := os.ReadFile(example)
 	must(t, err)
-	for setting, value := range map[string]string{`lease_ttl       = "30s"`: `lease_ttl = "5s"`, `interval        = "5s"`: `interval = "1s"`} {
+	for setting, value := range map[string]string{`lease_ttl       = "30s"`: `lease_ttl = "5s"`, `interval        = "5s"`: `interval = "1s"`,
+		`pipeline "orders" {`: "pipeline \"orders\" {\nmax_ack_delay = \"10s\""} {
 		if !strings.Contains(string(text), setting) {
 			t.Fatalf("the example has no line %s", setting)
 		}

@@ -139,12 +139,16 @@ func (c *check) sink() {
 }
 
 func (c *check) commits() {
-	since := c.p.Gate.Uncommitted()
+	g := c.p.Gate
+	if c.now.Sub(g.Oldest).Seconds() < g.FileAgeSeconds+c.l.MaxCommitAge.Seconds() {
+		g.Oldest = time.Time{} // the time for filling a file does not count
+	}
+	since := g.Uncommitted()
 	if since.IsZero() || c.now.Sub(since) < c.l.MaxCommitAge {
 		return
 	}
 	detail := "what came then is not durable yet: the sink has not confirmed it"
-	if g := c.p.Gate; g.CommitFailed.Wrong() {
+	if g.CommitFailed.Wrong() {
 		detail = "what came then cannot be committed: " + g.CommitFailed.Text
 	} else if g.Oldest.IsZero() || g.Durable.Before(g.Oldest) && !g.Durable.IsZero() {
 		detail = "what is durable since then is not committed yet"

@@ -74,6 +74,15 @@ var readyCases = map[string]readyCase{
 	"not durable, just":    {breaks: func(p *view.Pipeline, now time.Time) { p.Gate.Oldest = now.Add(-2 * time.Minute) }, want: []Code{CommitAge}, says: "not durable"},
 	"not durable, not yet": {breaks: func(p *view.Pipeline, now time.Time) { p.Gate.Oldest = now.Add(-2*time.Minute + 1) }},
 	"not committed":        {breaks: func(p *view.Pipeline, now time.Time) { p.Gate.Durable = now.Add(-time.Hour) }, want: []Code{CommitAge}, says: "not committed"},
+	"a file is being filled": {breaks: func(p *view.Pipeline, now time.Time) {
+		p.Gate.FileAgeSeconds, p.Gate.Oldest = 600, now.Add(-12*time.Minute+time.Second)
+	}},
+	"a file is overdue": {breaks: func(p *view.Pipeline, now time.Time) {
+		p.Gate.FileAgeSeconds, p.Gate.Oldest = 600, now.Add(-12*time.Minute)
+	}, want: []Code{CommitAge}, says: "not durable"},
+	"a file is no excuse for a commit": {breaks: func(p *view.Pipeline, now time.Time) {
+		p.Gate.FileAgeSeconds, p.Gate.Oldest, p.Gate.Durable = 600, now.Add(-5*time.Minute), now.Add(-2*time.Minute)
+	}, want: []Code{CommitAge}, says: "not committed"},
 	"commits fail": {breaks: func(p *view.Pipeline, now time.Time) {
 		p.Gate.Durable, p.Gate.CommitFailed = now.Add(-time.Hour), fault(now, time.Hour)
 	}, want: []Code{CommitAge}, says: "cannot be committed: why"},

@@ -122,6 +122,8 @@ type Gate struct {
 	// none.
 	Oldest  time.Time `json:"oldest,omitzero"`
 	Durable time.Time `json:"durable_uncommitted_since,omitzero"`
+	// FileAgeSeconds is how long the sink may take on purpose, to fill a file.
+	FileAgeSeconds float64 `json:"file_age_seconds,omitzero"`
 	// CommitFailed is why the newest commit did not work.
 	CommitFailed   Fault `json:"commit_failed,omitzero"`
 	Commits        int64 `json:"commits"`

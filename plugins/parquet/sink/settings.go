@@ -14,7 +14,7 @@ type Settings struct {
 	Create       bool          `twg:"create" default:"true" doc:"make the directory if it is missing"`
 	MaxFileBytes sdk.ByteSize  `twg:"max_file_bytes" default:"128MiB" doc:"a file is sealed at this size of its rows, before compression" validate:"min=1KiB"`
 	MaxFileRows  int           `twg:"max_file_rows" default:"500000" doc:"a file is sealed at this number of rows" validate:"min=1"`
-	MaxFileAge   time.Duration `twg:"max_file_age" default:"30s" doc:"a file is sealed this long after its first batch" validate:"min=10ms"`
+	MaxFileAge   time.Duration `twg:"max_file_age" default:"1m" doc:"a file is sealed this long after its first batch" validate:"min=10ms"`
 	Compression  string        `twg:"compression" default:"zstd" doc:"zstd, snappy or none" validate:"oneof=zstd|snappy|none"`
 	Level        int           `twg:"compression_level" default:"1" doc:"level of zstd, from 1 (fastest) to 4 (smallest); the others have none" validate:"min=1,max=4"`
 	RowGroupRows int           `twg:"row_group_rows" default:"100000" doc:"a row group ends at this number of rows, or at 64 MiB of rows" validate:"min=1"`
@@ -31,6 +31,7 @@ func (s Settings) capabilities() sdk.Capabilities {
 		Idempotent:      true,
 		Shapes:          []sdk.Shape{sdk.ShapeRaw},
 		HoldsUntilClose: true,
+		MaxFileAge:      s.MaxFileAge,
 		Targets:         []string{"directory " + s.Dir},
 
 		CanonicalTargets: []string{"directory " + canonical(s.Dir)},
