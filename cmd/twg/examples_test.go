@@ -39,6 +39,7 @@ func TestExamples(t *testing.T) {
 	}
 	t.Run("without secrets", func(t *testing.T) { withoutSecrets(t, plugins) })
 	t.Run("pages", func(t *testing.T) { pageExamples(t, plugins) })
+	t.Run("given up", func(t *testing.T) { givenUp(t, plugins) })
 	t.Run("quickstart runs", func(t *testing.T) { quickstart(t, plugins) })
 	t.Run("a secondary is rebuilt", func(t *testing.T) { rebuilt(t, plugins) })
 	t.Run("unreachable broker", func(t *testing.T) { unreachable(t, plugins) })
@@ -51,6 +52,14 @@ func planFitsAScreen(t *testing.T, plugins, file string) {
 	}
 	if filepath.Base(file) == "raw-first.hcl" && !strings.Contains(stdout, "restart + 45s") {
 		t.Errorf("the plan does not name the wait for a dead member\n%s", stdout)
+	}
+}
+
+func givenUp(t *testing.T, plugins string) {
+	_, stdout, stderr := twg("--plugin-dir", plugins, "plan", "testdata/given-up.hcl")
+	_, list, _ := strings.Cut(stdout, "Given up:")
+	if !strings.Contains(list, `"file-source", on_bad_file`) || !strings.Contains(list, `"raw", durable_without_fsync`) {
+		t.Errorf("the plan lacks what the plugins give up\n%s%s", stdout, stderr)
 	}
 }
 

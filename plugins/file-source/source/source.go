@@ -60,7 +60,11 @@ func (s *Source) Configure(settings sdk.Settings) (sdk.Capabilities, sdk.Diagnos
 		return sdk.Capabilities{}, diags
 	}
 	s.set.Store(&set)
-	return sdk.Capabilities{Position: sdk.PositionStore, Origin: sdk.OriginReplayable, Renames: true, Memory: set.memory()}, diags
+	caps := sdk.Capabilities{Position: sdk.PositionStore, Origin: sdk.OriginReplayable, Renames: true, Memory: set.memory()}
+	if set.OnBadFile == "skip" {
+		caps.GivesUp = []string{`on_bad_file = "skip": a damaged or unreadable file is left unread, with an error in the log.`}
+	}
+	return caps, diags
 }
 
 // Open implements sdk.Source. It returns before any file was looked at: what

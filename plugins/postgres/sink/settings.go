@@ -40,19 +40,19 @@ func (s Settings) capabilities(dial *pgdial.Dialer, name pgx.Identifier) sdk.Cap
 		Fencing:     true,
 		Idempotent:  true,
 		Shapes:      []sdk.Shape{sdk.ShapeRaw},
-		Targets:     []string{s.target(dial)},
+		Targets:     []string{"table " + s.Table + " at " + dial.Target()},
+		GivesUp:     s.givesUp(),
 
 		CanonicalTargets: canonical(dial, name),
 		Memory:           s.memory(),
 	}
 }
 
-func (s Settings) target(dial *pgdial.Dialer) string {
-	out := "table " + s.Table + " at " + dial.Target()
-	if s.DurableWithoutFsync {
-		out += " (declared durable without fsync)"
+func (s Settings) givesUp() []string {
+	if !s.DurableWithoutFsync {
+		return nil
 	}
-	return out
+	return []string{"durable_without_fsync: a server with fsync = off is trusted. Unless it makes commits durable in another way, a power cut there loses records."}
 }
 
 // canonical is the table at each server that the DSN leads to.
