@@ -70,6 +70,15 @@ type Limits struct {
 	// (of a source: Events.Fail) says why it was not reached. Zero: as long as
 	// the plugin's own settings say, which may say less anyway.
 	ConnectWithin time.Duration
+	// OnlyTopic and OnlyIncarnation are set for a source while twg skip fetches one
+	// record. Empty: any. See Wants.
+	OnlyTopic, OnlyIncarnation string
+}
+
+// Wants is false for a stream that the host will never start. A source need not
+// announce such a stream, and must not wait for its Start.
+func (l Limits) Wants(s Stream) bool {
+	return (l.OnlyTopic == "" || l.OnlyTopic == s.Topic) && (l.OnlyIncarnation == "" || l.OnlyIncarnation == s.Incarnation)
 }
 
 // DefaultLimits is what the host uses unless it is told otherwise.

@@ -1911,9 +1911,13 @@ type Limits struct {
 	MaxRecordBytes int64                  `protobuf:"varint,3,opt,name=max_record_bytes,json=maxRecordBytes,proto3" json:"max_record_bytes,omitempty"`
 	// How long to try to reach the plugin's server before giving up; 0: as long
 	// as the plugin's own settings say.
-	ConnectMs     int64 `protobuf:"varint,4,opt,name=connect_ms,json=connectMs,proto3" json:"connect_ms,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	ConnectMs int64 `protobuf:"varint,4,opt,name=connect_ms,json=connectMs,proto3" json:"connect_ms,omitempty"`
+	// For a source: the host starts only streams of this topic and incarnation,
+	// so others need not be announced and must not be waited for. Empty: any.
+	OnlyTopic       []byte `protobuf:"bytes,5,opt,name=only_topic,json=onlyTopic,proto3" json:"only_topic,omitempty"`
+	OnlyIncarnation []byte `protobuf:"bytes,6,opt,name=only_incarnation,json=onlyIncarnation,proto3" json:"only_incarnation,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *Limits) Reset() {
@@ -1972,6 +1976,20 @@ func (x *Limits) GetConnectMs() int64 {
 		return x.ConnectMs
 	}
 	return 0
+}
+
+func (x *Limits) GetOnlyTopic() []byte {
+	if x != nil {
+		return x.OnlyTopic
+	}
+	return nil
+}
+
+func (x *Limits) GetOnlyIncarnation() []byte {
+	if x != nil {
+		return x.OnlyIncarnation
+	}
+	return nil
 }
 
 // Both sides send Ping every 5 s; the answer is Pong with the same nonce.
@@ -7147,14 +7165,17 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\amessage\x18\x04 \x01(\tR\amessage\x12&\n" +
 	"\x06stream\x18\x05 \x01(\v2\x0e.twg.v1.StreamR\x06stream\x12\x10\n" +
 	"\x03run\x18\x06 \x01(\x04R\x03run\x12\x1a\n" +
-	"\bposition\x18\a \x01(\x03R\bposition\"\x97\x01\n" +
+	"\bposition\x18\a \x01(\x03R\bposition\"\xe1\x01\n" +
 	"\x06Limits\x12#\n" +
 	"\rframe_records\x18\x01 \x01(\x03R\fframeRecords\x12\x1f\n" +
 	"\vframe_bytes\x18\x02 \x01(\x03R\n" +
 	"frameBytes\x12(\n" +
 	"\x10max_record_bytes\x18\x03 \x01(\x03R\x0emaxRecordBytes\x12\x1d\n" +
 	"\n" +
-	"connect_ms\x18\x04 \x01(\x03R\tconnectMs\";\n" +
+	"connect_ms\x18\x04 \x01(\x03R\tconnectMs\x12\x1d\n" +
+	"\n" +
+	"only_topic\x18\x05 \x01(\fR\tonlyTopic\x12)\n" +
+	"\x10only_incarnation\x18\x06 \x01(\fR\x0fonlyIncarnation\";\n" +
 	"\x04Ping\x12\x14\n" +
 	"\x05nonce\x18\x01 \x01(\x04R\x05nonce\x12\x1d\n" +
 	"\n" +

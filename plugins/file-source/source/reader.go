@@ -34,7 +34,7 @@ type reader struct {
 func (s *Source) open(set *Settings, log *slog.Logger, ev sdk.Events) *reader {
 	ctx, cancel := context.WithCancel(context.Background())
 	r := &reader{
-		set: set, log: log, events: ev, limits: ev.Limits(), table: newTable(), root: newRoot(set, s.readDir),
+		set: set, log: log, events: ev, limits: ev.Limits(), table: newTable(ev.Limits().Wants), root: newRoot(set, s.readDir),
 		mostHeld: s.mostHeld, openFile: s.openFile,
 		lookAgain: make(chan struct{}, 1), cancel: cancel,
 	}

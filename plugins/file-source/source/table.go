@@ -82,6 +82,8 @@ type file struct {
 // table knows what each stream is up to. It does no I/O. Safe for concurrent
 // use.
 type table struct {
+	wanted func(sdk.Stream) bool // by the host
+
 	mu      sync.Mutex
 	changed chan struct{} // closed and replaced when anything changes
 
@@ -105,8 +107,9 @@ type table struct {
 	named  map[string]int64
 }
 
-func newTable() *table {
+func newTable(wanted func(sdk.Stream) bool) *table {
 	return &table{
+		wanted:  wanted,
 		changed: make(chan struct{}), streams: map[sdk.Stream]*file{}, held: map[*file]struct{}{},
 		renamed: map[sdk.Stream]*file{}, looking: true, named: map[string]int64{},
 	}
@@ -155,6 +158,10 @@ func (t *table) add(f *file) {
 
 // wait puts a file among those that are to be announced. The table is locked.
 func (t *table) wait(f *file) {
+	if !t.wanted(f.stream) {
+		f.state = resting
+		return
+	}
 	f.state, f.dirty = waiting, false
 	t.waiting = append(t.waiting, f)
 }
