@@ -150,7 +150,9 @@ func (p *Pipeline) sessionUp(ses *session) {
 // sessionDown: whatever was not answered is open again.
 func (p *Pipeline) sessionDown(ses *session, err error) {
 	o := &p.out
-	if o.ses == ses {
+	wasOpen := o.ses == ses
+	if wasOpen {
+		p.at.sinkClosed = time.Now()
 		o.ses = nil
 		o.sent = map[uint64]*sending{}
 		o.items = slices.DeleteFunc(o.items, func(it *item) bool {
@@ -165,9 +167,13 @@ func (p *Pipeline) sessionDown(ses *session, err error) {
 	if p.stopping != nil {
 		return
 	}
+	p.stat.SinkRestarts++
+	if wasOpen && sdk.KindOf(err) == sdk.KindFenced { // routine in a group, and no fault of the sink
+		p.log.Info("opening a new sink session", "because", err)
+		return
+	}
 	o.fails++
 	p.flow.writeFailed(err)
-	p.stat.SinkRestarts++
 	p.stat.SinkError = err
 	p.stat.Observed.SinkSince = p.flow.failingSince
 	if sdk.KindOf(err) == sdk.KindFatal {

@@ -37,6 +37,7 @@ type moments struct {
 	began       time.Time
 	dropped     time.Time // when an assignment last ended
 	sourceRetry time.Time
+	sinkClosed  time.Time
 	sinkRetry   time.Time
 }
 
@@ -115,7 +116,7 @@ func (p *Pipeline) sinkWait() Wait {
 	case p.stat.SinkError != nil:
 		return Wait{Reason: "reopening after: " + p.stat.SinkError.Error(), Since: o.SinkSince, Until: p.at.sinkRetry, Vague: true}
 	case p.out.ses == nil:
-		return Wait{Reason: "the sink is still opening", Since: p.at.began, Vague: true}
+		return Wait{Reason: "the sink is still opening", Since: latest(p.at.began, p.at.sinkClosed), Vague: true}
 	case len(p.out.items) == 0:
 		return Wait{}
 	case p.flow.failing != nil && p.out.items[0].attempts > 0:

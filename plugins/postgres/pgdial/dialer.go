@@ -85,7 +85,7 @@ func (d *Dialer) Connect(ctx context.Context) (*pgx.Conn, error) {
 	began := time.Now()
 	var last error
 	for pause := 50 * time.Millisecond; ; pause = min(2*pause, d.opt.MaxBackoff) {
-		conn, err := d.once(ctx)
+		conn, err := d.Once(ctx)
 		if err == nil {
 			d.trouble.Done()
 			return conn, nil
@@ -104,7 +104,8 @@ func (d *Dialer) Connect(ctx context.Context) (*pgx.Conn, error) {
 	}
 }
 
-func (d *Dialer) once(ctx context.Context) (*pgx.Conn, error) {
+// Once makes a single attempt to connect.
+func (d *Dialer) Once(ctx context.Context) (*pgx.Conn, error) {
 	conn, err := d.login(ctx)
 	if err != nil {
 		return nil, err

@@ -53,7 +53,7 @@ func (l *lane) run(ctx context.Context) {
 			return
 		}
 		if err := l.write(ctx, jobs); err != nil {
-			l.w.fail(l.about(l.trouble.Note(err)))
+			l.w.fail(l.whyEnded(ctx, err))
 			return
 		}
 	}
