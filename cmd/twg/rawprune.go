@@ -63,10 +63,19 @@ func (c *rawPruneCmd) limits(now time.Time) (below int64, older time.Time, err e
 	return below, older, nil
 }
 
-// check asks the secondaries that can say it what they hold. What one of them has lost
-// since it confirmed it is in raw only.
-func (c *rawPruneCmd) check(ctx context.Context, a *app, f *storeFile, p *checkedPipeline, store sdk.RecoveryStore) error {
-	log := a.newLogger(a.stderr, f.config.Secrets)
+func (c *rawPruneCmd) check(ctx context.Context, f *storeFile, p *checkedPipeline, store sdk.RecoveryStore) error {
+	return f.checkSecondaries(ctx, p, store, func(sink string, err error) error {
+		if c.EvenIfMissing {
+			f.log.Warn("a secondary sink does not say what it holds; what it has lost is not counted", "sink", sink, "error", err)
+			return nil
+		}
+		return fmt.Errorf("nothing was deleted, since secondary sink %q does not say what it holds: %w; see that it answers, or add --unchecked to go by what it has confirmed", sink, err)
+	})
+}
+
+// checkSecondaries asks the secondaries what they hold, before raw deletes rows: what
+// one has lost since it confirmed it is in raw only. unanswered judges a failure.
+func (f *storeFile) checkSecondaries(ctx context.Context, p *checkedPipeline, store sdk.RecoveryStore, unanswered func(sink string, err error) error) error {
 	for _, s := range p.secondaries() {
 		if !s.plugin.caps.OwnCoverage {
 			continue
@@ -75,7 +84,7 @@ func (c *rawPruneCmd) check(ctx context.Context, a *app, f *storeFile, p *checke
 		if err != nil {
 			return cannotRun(p, s.plugin, err)
 		}
-		check := recovery.Checker(store, s.Name, sink, s.plugin.caps, func(text string) { log.Error("ALARM: " + text) })
+		check := recovery.Checker(store, s.Name, sink, s.plugin.caps, func(text string) { f.log.Error("ALARM: " + text) })
 		limited, cancel := f.limited(ctx)
 		err = check(limited)
 		cancel()
@@ -83,10 +92,10 @@ func (c *rawPruneCmd) check(ctx context.Context, a *app, f *storeFile, p *checke
 		case err == nil:
 		case ctx.Err() != nil:
 			return errInterrupted
-		case c.EvenIfMissing:
-			log.Warn("a secondary sink does not say what it holds; what it has lost is not counted", "sink", s.Name, "error", err)
 		default:
-			return &exitError{exitEnvironment, f.about(p, fmt.Errorf("nothing was deleted, since secondary sink %q does not say what it holds: %w; see that it answers, or add --unchecked to go by what it has confirmed", s.Name, err))}
+			if err := unanswered(s.Name, err); err != nil {
+				return &exitError{exitEnvironment, f.about(p, err)}
+			}
 		}
 	}
 	return nil
@@ -97,7 +106,7 @@ func (c *rawPruneCmd) Run(ctx context.Context, a *app) error {
 	if err != nil {
 		return err
 	}
-	f, err := c.openStores(ctx, a, func(*config.Pipeline, *config.Sink) bool { return !c.Unchecked })
+	f, err := c.openStores(ctx, a, func(_ *config.Pipeline, s *config.Sink) bool { return s != nil && !c.Unchecked })
 	if err != nil {
 		return err
 	}
@@ -111,7 +120,7 @@ func (c *rawPruneCmd) Run(ctx context.Context, a *app) error {
 		return err
 	}
 	if !c.Unchecked {
-		if err := c.check(ctx, a, f, p, store); err != nil {
+		if err := c.check(ctx, f, p, store); err != nil {
 			return err
 		}
 	}

@@ -38,7 +38,7 @@ type storeFile struct {
 // caller closes what it returns.
 func (f *storeFlags) openStores(ctx context.Context, a *app, also parts) (*storeFile, error) {
 	asked := func(p *config.Pipeline, s *config.Sink) bool {
-		return (f.Pipeline == "" || f.Pipeline == p.Name) && s != nil && (s.Gates() || also != nil && also(p, s))
+		return (f.Pipeline == "" || f.Pipeline == p.Name) && (s != nil && s.Gates() || also != nil && also(p, s))
 	}
 	c, err := a.checkParts(ctx, f.File, asked)
 	if err != nil {

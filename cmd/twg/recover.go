@@ -98,7 +98,7 @@ func (c *recoverCmd) Run(ctx context.Context, a *app) error {
 	if err != nil {
 		return err
 	}
-	f, err := c.openStores(ctx, a, func(_ *config.Pipeline, s *config.Sink) bool { return s.Name == c.Sink })
+	f, err := c.openStores(ctx, a, func(_ *config.Pipeline, s *config.Sink) bool { return s != nil && s.Name == c.Sink })
 	if err != nil {
 		return err
 	}

@@ -34,7 +34,7 @@ func (c *runCmd) Run(ctx context.Context, a *app) error {
 	if err := f.report(a); err != nil {
 		return err
 	}
-	r := &run{runCmd: c, app: a, secrets: f.config.Secrets, screen: newScreen(a.stderr), json: c.JSON}
+	r := &run{runCmd: c, app: a, config: f.config, secrets: f.config.Secrets, screen: newScreen(a.stderr), json: c.JSON}
 	r.log = a.newLogger(r.screen, r.secrets)
 	defer limitMemory(memoryCeilings(f).Host - programBytes)()
 	err = r.all(ctx, f)
@@ -57,6 +57,7 @@ func limitMemory(ceiling int64) func() {
 type run struct {
 	*runCmd
 	app       *app
+	config    *config.Config
 	secrets   *config.Secrets
 	screen    *screen
 	log       *slog.Logger

@@ -135,7 +135,7 @@ func (d Decision) Resolved(position int64) Decision {
 	switch {
 	case d.CommitFirst:
 	case position > 0, d.cut:
-		d.Void = begins(position)
+		d.Void = Begins(position)
 	case !earliest:
 		// Nothing is skipped, but that it was decided has to be known: after a
 		// restart "latest" would be another position, and what lies between is
@@ -164,11 +164,11 @@ func AtCut(a sdk.Assignment, g sdk.Gap, cov *coverage.Set) Decision {
 	case cov == nil:
 		return Decision{Position: g.Available, CommitFirst: true}
 	}
-	return Decision{Position: g.Available, Void: begins(g.Available)}
+	return Decision{Position: g.Available, Void: Begins(g.Available)}
 }
 
-// begins says that a stream begins at a position.
-func begins(position int64) coverage.Void {
+// Begins is the void that says that a stream begins at a position.
+func Begins(position int64) coverage.Void {
 	if position == 0 {
 		return decidedAtZero()
 	}

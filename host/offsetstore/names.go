@@ -52,6 +52,12 @@ func split(incarnation string) (base string, cuts int) {
 	return incarnation[:at], n
 }
 
+// Uncut is an incarnation as the source names it, without the number of its cuts.
+func Uncut(incarnation string) string {
+	base, _ := split(incarnation)
+	return base
+}
+
 // Successor is the name under which s goes on after its log was cut and filled
 // anew.
 func Successor(s sdk.Stream) sdk.Stream {

@@ -84,7 +84,9 @@ type Config struct {
 	// start is durable and committed; with ErrTopicsAbsent if a topic is not
 	// there to be read.
 	UntilCaughtUp bool
-	Logger        *slog.Logger
+	// CommandArgs select this pipeline in the commands that messages suggest.
+	CommandArgs []string
+	Logger      *slog.Logger
 }
 
 // Defaults, where Config has the zero value.

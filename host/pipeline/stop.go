@@ -3,10 +3,7 @@ package pipeline
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
-
-	"github.com/twg-io/twg/sdk"
 )
 
 // stopping is a stop under way: nothing more is read, what is in flight is
@@ -46,13 +43,6 @@ func (p *Pipeline) stop(err error) {
 func (p *Pipeline) halt(err error) {
 	p.log.Error("halting", "error", err)
 	p.stop(err)
-}
-
-// haltRecord halts because of one record; instead says what to do before "move
-// the position past it".
-func (p *Pipeline) haltRecord(s sdk.Stream, position int64, instead string) {
-	p.halt(fmt.Errorf("pipeline %q halts at position %d of %s: %s move the committed position past it to give the record up. "+
-		"Nothing at or after it was committed", p.cfg.Name, position, s, instead))
 }
 
 // alarm is loud: something that the source says and the sink says differ.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/twg-io/twg/internal/faultpoint"
@@ -124,7 +125,9 @@ func (w *frames) witness() (content.Witness, error) {
 // tooLong is the error for the next record.
 func (w *frames) tooLong() error {
 	return sdk.Errorf(sdk.KindFatal, "read "+w.tn.path, "at position %d: %w = %d. "+
-		"Nothing at or after it was delivered. Raise max_record_bytes, or repair the file under another name", w.next(), errTooLong, w.r.limits.MaxRecordBytes)
+		"Nothing at or after it was delivered. Raise max_record_bytes, or save the record to a file and go on without it: "+
+		"twg skip --stream='%s/0' --position=%[1]d PIPELINE_FILE",
+		w.next(), errTooLong, w.r.limits.MaxRecordBytes, strings.ReplaceAll(w.tn.name.Topic, "'", `'\''`))
 }
 
 // encode makes a batch with memory of its own.

@@ -1,0 +1,138 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/twg-io/twg/host/config"
+	"github.com/twg-io/twg/host/pipeline/reset"
+	"github.com/twg-io/twg/sdk"
+)
+
+type resetCmd struct {
+	Stream string `help:"Streams whose topic or topic/partition matches; * stands for any text, ? for one character." placeholder:"PATTERN" required:""`
+	Start  string `help:"Where they begin anew: earliest, latest or a position." default:"earliest"`
+	Delete bool   `help:"Also delete their old rows from the sink that gates."`
+	interventionFlags
+}
+
+func (c *resetCmd) Run(ctx context.Context, a *app) error {
+	if _, err := strconv.ParseUint(c.Start, 10, 48); err != nil && c.Start != "earliest" && c.Start != "latest" {
+		return usageError("--start %s: write earliest, latest or a position", c.Start)
+	}
+	if c.Stream == "" {
+		return usageError("--stream is empty; '*' stands for all streams")
+	}
+	asked := func(p *config.Pipeline, s *config.Sink) bool { return theSource(p, s) || s != nil && c.Delete }
+	return c.intervene(ctx, a, asked, func(in *intervention) error { return c.reset(ctx, in) })
+}
+
+func (c *resetCmd) reset(ctx context.Context, in *intervention) error {
+	store, err := resetStore(in)
+	if err != nil {
+		return err
+	}
+	steps, err := c.plan(ctx, in, store)
+	if err != nil {
+		return err
+	}
+	old, err := c.oldRows(ctx, in, steps)
+	if err != nil {
+		return err
+	}
+	describeReset(in, steps, old)
+	if err := in.confirm(ctx); err != nil {
+		return err
+	}
+	if err := in.read(ctx, in.p, func(ctx context.Context) error { return reset.Apply(ctx, store, in.cfg.Owner, laneNames(in.p), steps) }); err != nil {
+		return err
+	}
+	in.say("reset %s; twg run reads from the new beginning", groupedCount(int64(len(steps)), "stream"))
+	return old.delete(ctx, in)
+}
+
+// resetStore is the store of a pipeline whose streams can be reset.
+func resetStore(in *intervention) (sdk.OffsetStore, error) {
+	store, ok := in.cfg.Sink.(sdk.OffsetStore)
+	switch source := in.p.source; {
+	case source == nil:
+		return nil, errNoSource
+	case !ok || !in.cfg.SinkCaps.OffsetStore:
+		return nil, usageError("sink %q keeps no positions, so twg has nothing to reset; set the group's offsets with the broker's own tools", in.p.gate().Name)
+	case !source.caps.Renames:
+		return nil, usageError("source %s cannot read a stream anew; give the stream another name in the source's settings", source.name)
+	}
+	return store, nil
+}
+
+func (c *resetCmd) plan(ctx context.Context, in *intervention, store sdk.OffsetStore) (steps []reset.Step, err error) {
+	offers, err := c.survey(ctx, in)
+	if err != nil {
+		return nil, err
+	}
+	for _, o := range offers {
+		if at := c.start(o); at < o.Earliest || at > o.Latest {
+			return nil, &exitError{exitUsage, in.about(in.p, fmt.Errorf("--start %d: %s reaches from %d to %d", at, o.Stream, o.Earliest, o.Latest))}
+		}
+	}
+	err = in.read(ctx, in.p, func(ctx context.Context) (err error) {
+		steps, err = reset.Plan(ctx, store, offers, c.start)
+		return cmp.Or(err, c.nameLeftOut(ctx, in, offers))
+	})
+	return steps, err
+}
+
+// nameLeftOut warns of matching streams that the sink knows and the source has not offered.
+func (c *resetCmd) nameLeftOut(ctx context.Context, in *intervention, offers []reset.Offer) error {
+	store, ok := in.cfg.Sink.(sdk.RecoveryStore)
+	if !ok {
+		return nil
+	}
+	offered, matches := map[streamName]bool{}, streamPattern(c.Stream)
+	for _, o := range offers {
+		offered[nameOf(o.Stream).short()] = true
+	}
+	known, err := store.Streams(ctx)
+	if left := slices.DeleteFunc(known, func(s sdk.Stream) bool { return !matches(s) || offered[nameOf(s).short()] }); len(left) > 0 {
+		in.say("NOT reset: %s that the source has not offered (gone, or read by a running host), such as %s", groupedCount(int64(len(left)), "stream"), left[0])
+	}
+	return err
+}
+
+func (c *resetCmd) survey(ctx context.Context, in *intervention) ([]reset.Offer, error) {
+	ctx, cancel := in.limited(ctx)
+	defer cancel()
+	offers, err := reset.Survey(ctx, in.cfg.Source, in.cfg.Limits, streamPattern(c.Stream))
+	if errors.Is(err, reset.ErrNoStream) {
+		err = fmt.Errorf("--stream %s: %w within %s; check the name with twg status, and stop the hosts that run this pipeline", c.Stream, err, c.ConnectTimeout)
+	}
+	if err != nil {
+		return nil, &exitError{exitEnvironment, in.about(in.p, err)}
+	}
+	slices.SortFunc(offers, func(a, b reset.Offer) int { return compareStreams(a.Stream, b.Stream) })
+	return offers, nil
+}
+
+func (c *resetCmd) start(o reset.Offer) int64 {
+	if at, err := strconv.ParseInt(c.Start, 10, 64); err == nil {
+		return at
+	}
+	if c.Start == "latest" {
+		return o.Latest
+	}
+	return o.Earliest
+}
+
+func describeReset(in *intervention, steps []reset.Step, old *oldRows) {
+	for _, s := range steps {
+		in.say("%s/%d begins anew at position %d, as incarnation %s: repeats %s, passes over %s never delivered",
+			s.Old.Topic, s.Old.Partition, s.From, s.New.Incarnation, groupedCount(s.Repeated, "position"), grouped(s.PassedOver))
+	}
+	in.say("Repeated records reach every sink again, with new record ids.")
+	old.describe(in)
+	in.say("No host should run pipeline %q meanwhile.", in.p.Name)
+}

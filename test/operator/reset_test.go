@@ -1,0 +1,79 @@
+//go:build services
+
+package operator
+
+import (
+	"strings"
+	"testing"
+)
+
+const resetAll = "twg reset --stream '*' p.hcl"
+
+func (w *world) catchUpCalmly() {
+	w.t.Helper()
+	if out := w.sh(catchUp, 0); strings.Contains(out, "ALARM") {
+		w.t.Fatal(out)
+	}
+}
+
+func TestResetRepeatsAndDeletesWhatItSays(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		setup
+		repeats string
+	}{
+		"topic to postgres, raw first": {from(topic, table, lake), "repeats 2 positions"},
+		"file to parquet, raw first":   {from(logFile, lake, table), "repeats 4 positions"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, c.setup)
+			w.source.add("a", "b")
+			w.catchUpCalmly()
+			w.sh("echo no | "+resetAll+" --delete", 1, "DELETES 2 rows", "nothing was changed")
+			w.sh("echo yes | "+resetAll, 0, "~1: "+c.repeats, "Nothing is deleted")
+			w.catchUpCalmly()
+			w.want("a a b b")
+			w.sh(resetAll+" --delete --yes", 0, "DELETES 4 rows", "deleted 4 rows")
+			w.catchUpCalmly()
+			if raw, secondary := w.sinks[0].holds(), w.sinks[1].holds(); raw != "a b" || secondary != "a a a b b b" {
+				t.Errorf("raw holds %q, the secondary %q", raw, secondary)
+			}
+		})
+	}
+}
+
+func TestResetBeginsWhereItIsTold(t *testing.T) {
+	w := newWorld(t, from(topic, lake))
+	const reset = "twg reset --stream orders/0 --yes p.hcl"
+	w.source.add("a", "b", "c")
+	w.expire(1)
+	w.sh(reset+" --start 0", 2, "reaches from 1 to 3")
+	w.sh(reset+" --start latest", 0, "repeats 0 positions, passes over 2", "reset 1 stream;")
+	w.source.add("d")
+	w.catchUpCalmly()
+	w.want("d")
+	w.sh(reset, 0, "at position 1,", "repeats 1 position,")
+	w.source.add(large)
+	w.sh(w.suggested(w.sh(catchUp, 1, "~2"))+" --yes", 0)
+	w.catchUpCalmly()
+	w.want("b c d d")
+}
+
+func TestResetLeavesNoSecondaryBehind(t *testing.T) {
+	w := refusing(t, from(topic, table, lake), "a", "bad", "c")
+	w.sh(catchUp, 1)
+	w.sh(resetAll+" --delete --yes", 1, `"s1" still lacks`)
+	w.sh(resetAll+" --start latest --yes", 0)
+	w.catchUpCalmly()
+	w.want("a c")
+}
+
+func TestResetNamesWhatItLeavesOut(t *testing.T) {
+	w := newWorld(t, from(logFile, lake))
+	w.append("gone.log", "a\n")
+	w.append("here.log", "b\nc\n")
+	w.catchUpCalmly()
+	w.sh("rm gone.log && "+resetAll+" --start 2 --yes", 0, "NOT reset: 1 stream", "such as gone.log/0", "reset 1 stream;")
+	w.catchUpCalmly()
+	w.want("a b c c")
+}
