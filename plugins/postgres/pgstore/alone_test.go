@@ -28,7 +28,7 @@ func TestTablesThatWereMadeWhileWaiting(t *testing.T) {
 		if err := untilWaitedFor(ctx, tx); err != nil {
 			return err
 		}
-		_, err := tx.Exec(ctx, st.t.expand(makeTwo+makeThree), pgx.QueryExecModeSimpleProtocol)
+		_, err := tx.Exec(ctx, st.t.expand("create schema _twg;"+makeTwo+makeThree), pgx.QueryExecModeSimpleProtocol)
 		return err
 	})
 	if err != nil {

@@ -36,7 +36,7 @@ var shared *postgres.Server
 func TestMain(m *testing.M) {
 	slog.SetDefault(slog.New(&waits))
 	var err error
-	if shared, err = postgres.Start(context.Background(), postgres.Config{}); err != nil {
+	if shared, err = postgres.Start(context.Background(), postgres.Config{Settings: map[string]string{"max_connections": "200"}}); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
