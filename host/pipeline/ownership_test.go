@@ -87,7 +87,7 @@ func TestFencedBeforeTheFirstCommitProves(t *testing.T) {
 		topic.committed[part(0)] = 10 // nothing is to be committed at the start
 		sink.script = func(_ *fakeWriter, _ *sdk.Batch) bool {
 			if sink.batch == 1 {
-				sink.Acquire(nil, "the new owner", []sdk.Stream{part(0)})
+				sink.Acquire(t.Context(), "the new owner", []sdk.Stream{part(0)})
 			}
 			return false
 		}

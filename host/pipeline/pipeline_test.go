@@ -189,7 +189,7 @@ func TestFencedThenAcquiresAgain(t *testing.T) {
 		topic, sink := newTopic(1, 30), &fakeSink{store: newStore()}
 		sink.script = func(_ *fakeWriter, b *sdk.Batch) bool {
 			if sink.batch == 4 {
-				sink.Acquire(nil, "other", []sdk.Stream{part(0)})
+				sink.Acquire(t.Context(), "other", []sdk.Stream{part(0)})
 			}
 			return false
 		}
@@ -205,7 +205,7 @@ func TestDuelHalts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		topic, sink := newTopic(1, 30), &fakeSink{store: newStore()}
 		sink.script = func(_ *fakeWriter, b *sdk.Batch) bool {
-			sink.Acquire(nil, "other", []sdk.Stream{part(0)})
+			sink.Acquire(t.Context(), "other", []sdk.Stream{part(0)})
 			return false
 		}
 		if _, err := run(t, config(topic, sink)); err == nil || !strings.Contains(err.Error(), "two hosts") {

@@ -72,8 +72,8 @@ func TestAPipelineSaysWhyItStandsStill(t *testing.T) {
 }
 
 func waitsAfter(t *testing.T, cfg Config, d time.Duration) []Wait {
-	p, done := New(cfg), make(chan error)
-	go func() { done <- p.Run(t.Context()) }()
+	p, done := New(cfg), make(chan struct{})
+	go func() { defer close(done); _ = p.Run(t.Context()) }()
 	t.Cleanup(func() { <-done })
 	time.Sleep(d)
 	return p.Status().Waits

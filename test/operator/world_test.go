@@ -54,7 +54,7 @@ func newWorld(t *testing.T, s setup) *world {
 	t.Parallel()
 	w := &world{t: t, dir: t.TempDir()}
 	w.source = s.source(w)
-	text := "pipeline \"p\" {\nmax_record_bytes = \"1MiB\"\nmax_ack_delay = \"200ms\"\n" + w.source.block + "\n"
+	text := "pipeline \"p\" {\nmax_record_bytes = \"1MiB\"\n" + w.source.block + "\n"
 	for i, open := range s.sinks {
 		k, role := open(w), ""
 		if len(s.sinks) > 1 {
