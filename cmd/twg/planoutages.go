@@ -68,9 +68,9 @@ func gateOutages(p *checkedPipeline) []outage {
 }
 
 func recordRefused(p *checkedPipeline) outage {
-	o := outage{fmt.Sprintf("%q refuses a record", p.gate().Name), lostNothing, notSentAgain, "halts and names it"}
+	o := outage{fmt.Sprintf("%q refuses a record", p.gate().Name), lostNothing, notSentAgain, "halts until twg skip"}
 	if p.source.caps.Origin == sdk.OriginNonReplayable {
-		o.lost = "IN FLIGHT"
+		o.lost, o.wait = "IN FLIGHT", "halts and names it"
 	}
 	return o
 }

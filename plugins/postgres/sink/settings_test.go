@@ -40,7 +40,7 @@ func TestConfigure(t *testing.T) {
 	}, "sesame")
 }
 
-func TestTheTargetShowsThatDurabilityIsOnlyDeclared(t *testing.T) {
+func TestDeclaredDurabilityIsListedAsGivenUp(t *testing.T) {
 	caps, diags := New().Configure(sdk.NewSettings([]byte(`{"dsn":"postgres://h:1/d","table":"raw","durable_without_fsync":true}`)))
 	if got := fmt.Sprint(caps.GivesUp); !strings.HasPrefix(got, "[durable_without_fsync: ") {
 		t.Errorf("%s, %v", got, diags)
