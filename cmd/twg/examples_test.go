@@ -50,8 +50,10 @@ func planFitsAScreen(t *testing.T, plugins, file string) {
 	if code != exitOK || strings.Count(stdout, "\n") > 24*strings.Count(stdout, "\nWhen ") {
 		t.Errorf("plan: exit code %d, want 24 lines a pipeline at most\n%s%s", code, stdout, stderr)
 	}
-	if filepath.Base(file) == "raw-first.hcl" && !strings.Contains(stdout, "restart + 45s") {
-		t.Errorf("the plan does not name the wait for a dead member\n%s", stdout)
+	for _, wait := range []string{"restart + 45s", "a file within 1m"} {
+		if filepath.Base(file) == "raw-first.hcl" && !strings.Contains(stdout, wait) {
+			t.Errorf("the plan does not name the wait %q\n%s", wait, stdout)
+		}
 	}
 }
 

@@ -18,15 +18,22 @@ func (p *checkedPipeline) fileAge(s checkedSink) time.Duration {
 // fileAgeNotes say, for plan, when each sink that writes files seals one.
 func fileAgeNotes(p *checkedPipeline) (notes []string) {
 	for _, s := range p.sinks {
-		caps := s.plugin.capabilities()
-		if caps == nil || caps.MaxFileAge == 0 || p.Role == config.RoleRecovery {
-			continue
+		if after, setting := p.sealsAfter(s); after > 0 {
+			notes = append(notes, fmt.Sprintf("Records wait up to %s (%s) for %q to seal their file.", after, setting, s.Name))
 		}
-		after, setting := caps.MaxFileAge, "max_file_age"
-		if p.fileAge(s) == 0 && p.MaxAckDelay < after {
-			after, setting = p.MaxAckDelay, "max_ack_delay"
-		}
-		notes = append(notes, fmt.Sprintf("Records wait up to %s (%s) for %q to seal their file.", after, setting, s.Name))
 	}
 	return notes
+}
+
+// sealsAfter is the longest that records wait for a sink's file, and the setting
+// that decides it; zero if they wait for none.
+func (p *checkedPipeline) sealsAfter(s checkedSink) (time.Duration, string) {
+	caps := s.plugin.capabilities()
+	switch {
+	case caps == nil || caps.MaxFileAge == 0 || p.Role == config.RoleRecovery:
+		return 0, ""
+	case p.fileAge(s) == 0 && p.MaxAckDelay < caps.MaxFileAge:
+		return p.MaxAckDelay, "max_ack_delay"
+	}
+	return caps.MaxFileAge, "max_file_age"
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"time"
 
 	"github.com/twg-io/twg/sdk"
 )
@@ -85,6 +86,8 @@ type pluginPlan struct {
 	// BufferBytes and Attempts are a secondary's.
 	BufferBytes int64 `json:"buffer_bytes,omitempty"`
 	Attempts    int   `json:"attempts,omitempty"`
+
+	sealsAfter time.Duration
 }
 
 // recoveryPlan is how secondaries are rebuilt.
@@ -143,11 +146,11 @@ func (out *pipelinePlan) addParts(p *checkedPipeline) (err error) {
 		source.Position, source.Origin = string(p.source.caps.Position), string(p.source.caps.Origin)
 		out.Source = &source
 	}
-	if out.Sink, err = planSink(p.gate()); err != nil {
+	if out.Sink, err = planSink(p, p.gate()); err != nil {
 		return err
 	}
 	for _, s := range p.secondaries() {
-		x, err := planSink(s)
+		x, err := planSink(p, s)
 		if err != nil {
 			return err
 		}
@@ -160,10 +163,11 @@ func (out *pipelinePlan) addParts(p *checkedPipeline) (err error) {
 	return nil
 }
 
-func planSink(s checkedSink) (pluginPlan, error) {
+func planSink(p *checkedPipeline, s checkedSink) (pluginPlan, error) {
 	out, err := planPlugin(s.plugin)
 	out.Name, out.Role = s.Name, sinkRole(string(s.Role))
 	out.Targets = append([]string(nil), s.plugin.caps.Targets...)
+	out.sealsAfter, _ = p.sealsAfter(s)
 	out.Capabilities = capabilityNames(s.plugin.caps)
 	return out, err
 }

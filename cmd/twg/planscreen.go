@@ -44,6 +44,9 @@ func (p pipelinePlan) writeSinks(b *strings.Builder, file string) {
 
 func (p pluginPlan) writeLine(b *strings.Builder, role string) {
 	about := append([]string{p.Plugin}, p.Targets...)
+	if p.sealsAfter > 0 {
+		about = append(about, "a file within "+p.sealsAfter.String())
+	}
 	fmt.Fprintf(b, "  %-8s %q: %s\n", role, p.Name, strings.Join(about, ", "))
 }
 
