@@ -1,6 +1,7 @@
 package source
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -8,6 +9,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/twg-io/twg/sdk"
 )
 
 // scene runs a test with a clock of its own, so that no look of the source falls
@@ -218,4 +221,15 @@ func TestPatternThatMatchesRotations(t *testing.T) {
 			t.Errorf("%s: %v", pattern, got)
 		}
 	}
+}
+
+func TestCommitUnderANewNameBeforeItsStart(t *testing.T) {
+	scene(t, "is accepted", func(t *testing.T, h *host, dir string) {
+		put(t, dir, "a.log", "one\n")
+		h.open(dir, logs).has("one")
+		must(t, h.reader.Drop(t.Context(), []uint64{1}))
+		name := h.lockedStreams("a.log")[0]
+		name.Incarnation += "~1"
+		must(t, errors.Join(h.reader.Commit(t.Context(), []sdk.Mark{{Stream: name, Run: 2}})...))
+	})
 }

@@ -1,9 +1,9 @@
 package source
 
 import (
-	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/twg-io/twg/plugins/file-source/content"
 	"github.com/twg-io/twg/sdk"
@@ -53,10 +53,7 @@ func (t *table) begin(s sdk.Start) {
 	if s.Position == 0 { // a cursor would be that of the content before a cut
 		f.cut, f.witness = false, content.Witness{}
 	}
-	delete(t.renamed, f.name)
-	if f.name = s.Name(); f.name != f.stream {
-		t.renamed[f.name] = f
-	}
+	f.name = s.Name()
 	t.started(f)
 	t.behind++
 	t.offer(f)
@@ -113,7 +110,6 @@ func (t *table) drop(ctx context.Context, runs []uint64) error {
 // locked.
 func (t *table) release(f *file) {
 	delete(t.held, f)
-	delete(t.renamed, f.name)
 	t.started(f)
 	f.state, f.leaving = resting, false
 	switch {
@@ -139,7 +135,7 @@ func waitFor(ctx context.Context, turns []*turn) error {
 // the positions.
 func (t *table) commit(m sdk.Mark) (err error) {
 	t.locked(func() {
-		switch f := cmp.Or(t.renamed[m.Stream], t.streams[m.Stream]); {
+		switch f := t.streams[assignedAs(m.Stream)]; {
 		case f == nil || f.state != announced && f.state != started:
 			err = sdk.Errorf(sdk.KindFenced, "commit "+m.Stream.String(), "the stream is not assigned")
 		case f.state == started && f.run == m.Run:
@@ -149,4 +145,11 @@ func (t *table) commit(m sdk.Mark) (err error) {
 		}
 	})
 	return err
+}
+
+// assignedAs takes away the count of cuts that the host appends to a name. A
+// commit may bring a new name before a Start has.
+func assignedAs(name sdk.Stream) sdk.Stream {
+	name.Incarnation, _, _ = strings.Cut(name.Incarnation, "~")
+	return name
 }

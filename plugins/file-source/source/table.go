@@ -88,10 +88,9 @@ type table struct {
 	changed chan struct{} // closed and replaced when anything changes
 
 	streams map[sdk.Stream]*file
-	renamed map[sdk.Stream]*file // by name, where that is not their stream
-	waiting []*file              // in the order in which they are announced
-	ready   []*file              // started, with something to read
-	held    map[*file]struct{}   // announced or started
+	waiting []*file            // in the order in which they are announced
+	ready   []*file            // started, with something to read
+	held    map[*file]struct{} // announced or started
 	// unstarted counts the fresh ones, behind those that are started but not
 	// caught.
 	unstarted, behind int
@@ -111,7 +110,7 @@ func newTable(wanted func(sdk.Stream) bool) *table {
 	return &table{
 		wanted:  wanted,
 		changed: make(chan struct{}), streams: map[sdk.Stream]*file{}, held: map[*file]struct{}{},
-		renamed: map[sdk.Stream]*file{}, looking: true, named: map[string]int64{},
+		looking: true, named: map[string]int64{},
 	}
 }
 
