@@ -100,7 +100,7 @@ func TestFilesSurviveKills(t *testing.T) {
   }`, w.dir))
 	stop, stopped := make(chan struct{}), make(chan struct{})
 	go func() { defer close(stopped); w.run(stop) }()
-	h := torment(t, rnd, kills, "file-source", file)
+	h := torment(t, rnd, kills, "file-source", file, lake)
 	close(stop)
 	<-stopped
 	h.Kill()

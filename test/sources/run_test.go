@@ -67,10 +67,13 @@ func plugin(h *rig.Host, name string) int {
 // random moments; what was killed is started again, also a host that gave up
 // because a plugin was killed while it was being started. It returns the last
 // host.
-func torment(t *testing.T, rnd *rand.Rand, kills int, source, file string) *rig.Host {
+func torment(t *testing.T, rnd *rand.Rand, kills int, source, file, lake string) *rig.Host {
 	t.Helper()
 	h, hurt := start(t, file), false
 	for n := 0; n < kills; {
+		if n%4 == 0 { // on a busy machine every kill would hit a start
+			awaitFile(h, lake)
+		}
 		pause := time.NewTimer(time.Duration(50+rnd.IntN(900)) * time.Millisecond)
 		select {
 		case <-pause.C:
@@ -99,6 +102,23 @@ func torment(t *testing.T, rnd *rand.Rand, kills int, source, file string) *rig.
 		}
 	}
 	return h
+}
+
+// awaitFile waits until a host has sealed another file, or has ended.
+func awaitFile(h *rig.Host, lake string) {
+	count := func() int {
+		paths, _ := filepath.Glob(filepath.Join(lake, "*.parquet"))
+		return len(paths)
+	}
+	for before, patience := count(), time.After(time.Minute); count() == before; {
+		select {
+		case <-time.After(20 * time.Millisecond):
+		case <-h.Done:
+			return
+		case <-patience:
+			return // the test says what is missing
+		}
+	}
 }
 
 // rows are all rows of a directory, in the order of its files.

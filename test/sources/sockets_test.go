@@ -146,7 +146,11 @@ func TestResumableSurvivesKills(t *testing.T) {
 	go func() { defer close(gone); p.run(done) }()
 	defer func() { <-gone }()
 	defer close(done)
-	h := torment(t, rnd, kills, "socket-source", file)
+	h := torment(t, rnd, kills, "socket-source", file, lake)
+	h.Eventually("a thousand records", func() (enough bool) {
+		p.get(func() { enough = p.last >= 1000 })
+		return enough
+	})
 	p.get(func() { p.stop, p.last = true, p.last+5 }) // these show that the last host is up
 	h.Eventually("all records durable", func() (all bool) {
 		p.get(func() { all = p.first == p.last || p.broken != nil })
@@ -165,7 +169,7 @@ func TestResumableSurvivesKills(t *testing.T) {
 		}
 		seen[r.Position] = true
 	}
-	if int64(len(seen)) != p.last || p.last < 1000 {
+	if int64(len(seen)) != p.last {
 		t.Errorf("%d of %d records are there", len(seen), p.last)
 	}
 	t.Logf("%d records", len(seen))
@@ -188,7 +192,7 @@ func TestArrivalNeverReuses(t *testing.T) {
 	done, gone := make(chan struct{}), make(chan struct{})
 	sent := 0
 	go func() { defer close(gone); sent = pour(address, done) }()
-	h := torment(t, rnd, kills, "socket-source", file)
+	h := torment(t, rnd, kills, "socket-source", file, lake)
 	close(done)
 	<-gone
 	// What a process receives that is about to end is lost too, so the last one
