@@ -43,6 +43,9 @@ func run(ctx context.Context, args []string) error {
 	if len(args) == 1 && args[0] == "fetch" {
 		dir, err := kafka.Artifacts(ctx)
 		fmt.Println(dir)
+		if err == nil {
+			_, err = kafka.OldArtifacts(ctx)
+		}
 		return err
 	}
 	if len(args) == 0 || starters[args[0]] == nil {

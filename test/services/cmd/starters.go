@@ -21,6 +21,7 @@ func kafkaStarter(fs *flag.FlagSet) func(context.Context) (server, error) {
 	fs.StringVar(&cfg.Dir, "dir", "", "where data and logs lie; empty: a temporary directory")
 	fs.IntVar(&cfg.Brokers, "brokers", 1, "how many brokers")
 	fs.StringVar(&cfg.Heap, "heap", "", "a broker's heap, such as 512m")
+	fs.StringVar(&cfg.OldProtocol, "old-protocol", "", "start Kafka 3.5 with ZooKeeper and this inter-broker protocol, such as 2.7")
 	fs.BoolVar(&cfg.Fast, "fast", false, "for benchmarks: let the virtual machine compile fully")
 	return func(ctx context.Context) (server, error) {
 		c, err := kafka.Start(ctx, cfg)

@@ -19,12 +19,20 @@ import (
 //go:embed pom.xml
 var pom []byte
 
+//go:embed pom-old.xml
+var oldPom []byte
+
 //go:embed log4j2.properties
 var log4j []byte
 
 // Artifacts returns a directory with the broker's jar files. The first call
 // for a pom.xml lets mvn fetch them; all later ones find them in the test cache.
-func Artifacts(ctx context.Context) (string, error) {
+func Artifacts(ctx context.Context) (string, error) { return artifacts(ctx, pom) }
+
+// OldArtifacts is Artifacts for the broker that Config.OldProtocol starts.
+func OldArtifacts(ctx context.Context) (string, error) { return artifacts(ctx, oldPom) }
+
+func artifacts(ctx context.Context, pom []byte) (string, error) {
 	kept, err := cache.Dir()
 	if err != nil {
 		return "", err
@@ -34,7 +42,7 @@ func Artifacts(ctx context.Context) (string, error) {
 	if _, err := os.Stat(dir); err == nil {
 		return dir, nil
 	}
-	if err := fetch(ctx, kept, dir); err != nil {
+	if err := fetch(ctx, pom, kept, dir); err != nil {
 		return "", fmt.Errorf("fetch Kafka: %w", err)
 	}
 	return dir, nil
@@ -42,7 +50,7 @@ func Artifacts(ctx context.Context) (string, error) {
 
 // fetch fills a directory beside the wanted one and renames it: what has the
 // name is complete, and of two that fetch at once one wins.
-func fetch(ctx context.Context, kept, dir string) error {
+func fetch(ctx context.Context, pom []byte, kept, dir string) error {
 	if _, err := exec.LookPath("mvn"); err != nil {
 		return errors.New("mvn is not there; apt-get install maven default-jre-headless")
 	}

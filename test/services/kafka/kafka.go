@@ -1,5 +1,5 @@
-// Package kafka starts a real Apache Kafka cluster for tests: brokers in KRaft
-// mode on loopback ports, each a process of its own.
+// Package kafka starts a real Apache Kafka cluster for tests: brokers
+// on loopback ports, each a process of its own.
 package kafka
 
 import (
@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+
+	"github.com/twg-io/twg/test/services/daemon"
 )
 
 const (
@@ -31,15 +33,29 @@ type Config struct {
 	// Fast lets the virtual machine compile fully, for benchmarks: it costs
 	// CPU at the start, and pays after some seconds of load.
 	Fast bool
+	// OldProtocol, such as "2.7", starts Kafka 3.5 with ZooKeeper and this
+	// inter.broker.protocol.version. Empty: Kafka 4 in KRaft mode.
+	OldProtocol string
+	// Tokens adds a listener for SASL OAUTHBEARER with unsigned tokens, at
+	// Node.TokenAddr. Its clients have to log in again every few seconds.
+	Tokens bool
 	// Settings are further lines of every server.properties, by name.
 	Settings map[string]string
 }
 
+func (cfg Config) pom() []byte {
+	if cfg.OldProtocol != "" {
+		return oldPom
+	}
+	return pom
+}
+
 // Cluster is what runs. The methods are for one goroutine at a time.
 type Cluster struct {
-	dir   string
-	own   bool // dir is removed by Close
-	nodes []*Node
+	dir       string
+	own       bool // dir is removed by Close
+	nodes     []*Node
+	zooKeeper *daemon.Process // nil in KRaft mode
 }
 
 // Start formats new storage, starts the brokers and waits until all of them
@@ -72,6 +88,9 @@ func (c *Cluster) Close() error {
 	for _, n := range c.nodes {
 		n.Kill()
 	}
+	if c.zooKeeper != nil {
+		c.zooKeeper.Kill()
+	}
 	if !c.own || c.dir == "" {
 		return nil
 	}
@@ -88,7 +107,7 @@ func (c *Cluster) each(do func(*Node) error) error {
 
 // prepare makes directories, ports, configurations and empty storage.
 func (c *Cluster) prepare(ctx context.Context, cfg Config) error {
-	lib, err := Artifacts(ctx)
+	lib, err := artifacts(ctx, cfg.pom())
 	if err != nil {
 		return err
 	}
@@ -103,8 +122,15 @@ func (c *Cluster) prepare(ctx context.Context, cfg Config) error {
 	if err := os.WriteFile(filepath.Join(c.dir, "log4j2.properties"), log4j, 0o644); err != nil {
 		return fmt.Errorf("start kafka: %w", err)
 	}
-	if err := c.addNodes(cfg, lib); err != nil {
+	controller, err := daemon.FreePort()
+	if err != nil {
 		return err
+	}
+	if err := c.addNodes(cfg, lib, controller); err != nil {
+		return err
+	}
+	if cfg.OldProtocol != "" {
+		return c.startZooKeeper(ctx, controller)
 	}
 	return c.each(func(n *Node) error { return n.format(ctx) })
 }

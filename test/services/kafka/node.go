@@ -25,6 +25,8 @@ type Node struct {
 	port int
 	jvm  []string
 	proc *daemon.Process
+
+	tokenAddr string
 }
 
 // Addr is host and port; they stay over restarts.

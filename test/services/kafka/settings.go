@@ -17,11 +17,7 @@ import (
 // answerWithin bounds one question whether a broker is ready.
 const answerWithin = 2 * time.Second
 
-func (c *Cluster) addNodes(cfg Config, lib string) error {
-	controller, err := daemon.FreePort()
-	if err != nil {
-		return err
-	}
+func (c *Cluster) addNodes(cfg Config, lib string, controller int) (err error) {
 	count := max(cfg.Brokers, 1)
 	for id := 1; id <= count; id++ {
 		n := &Node{id: id, dir: filepath.Join(c.dir, "broker"+strconv.Itoa(id)), lib: lib, jvm: jvm(cfg)}
@@ -31,7 +27,7 @@ func (c *Cluster) addNodes(cfg Config, lib string) error {
 		if err := os.MkdirAll(n.dir, 0o755); err != nil {
 			return fmt.Errorf("start kafka: %w", err)
 		}
-		if err := n.configure(cfg.Settings, controller, count); err != nil {
+		if err := n.configure(cfg, controller, count); err != nil {
 			return fmt.Errorf("configure kafka broker %d: %w", id, err)
 		}
 		c.nodes = append(c.nodes, n)
@@ -49,9 +45,17 @@ func jvm(cfg Config) []string {
 	return flags
 }
 
-func (n *Node) configure(more map[string]string, controller, brokers int) error {
+func (n *Node) configure(cfg Config, controller, brokers int) error {
 	all := n.settings(controller, brokers)
-	maps.Copy(all, more)
+	if cfg.OldProtocol != "" {
+		n.useZooKeeper(all, controller, cfg.OldProtocol)
+	}
+	if cfg.Tokens {
+		if err := n.listenForTokens(all); err != nil {
+			return err
+		}
+	}
+	maps.Copy(all, cfg.Settings)
 	var text strings.Builder
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		fmt.Fprintf(&text, "%s=%s\n", name, all[name])
@@ -70,6 +74,7 @@ func (n *Node) settings(controller, brokers int) map[string]string {
 		"inter.broker.listener.name":     "PLAINTEXT",
 		"listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
 		"listeners":                      "PLAINTEXT://" + n.Addr(),
+		"broker.rack":                    "rack" + strconv.Itoa(n.id),
 		"log.dirs":                       filepath.Join(n.dir, "data"),
 
 		"auto.create.topics.enable":                "false",
