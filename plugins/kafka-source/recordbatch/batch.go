@@ -76,6 +76,12 @@ func Read(in []byte) (Batch, []byte, error) {
 	return b, in[b.Len:], nil
 }
 
+// Split is Read without the checksum, for batches that a Scan has trusted.
+func Split(in []byte) (Batch, []byte, error) {
+	b, err := header(in)
+	return b, in[b.Len:], err
+}
+
 func header(in []byte) (Batch, error) {
 	if len(in) <= magicAt {
 		return Batch{}, ErrPartial
@@ -115,23 +121,4 @@ func (b *Batch) check() error {
 		return fmt.Errorf("read batch at offset %d: it has %d records", b.First, b.Records)
 	}
 	return nil
-}
-
-// Next is where reading goes on behind the whole batches of in: the position
-// behind the last of them (or from, if there is none), and how many bytes the
-// whole batches take. batch is told each one's leader epoch and the first
-// position from from on. It looks at headers only.
-func Next(in []byte, from int64, batch func(epoch int32, first int64)) (next int64, whole int) {
-	next = from
-	for {
-		b, err := header(in[whole:])
-		if err != nil {
-			return next, whole
-		}
-		if b.Next > next {
-			batch(b.LeaderEpoch, max(b.First, next))
-			next = b.Next
-		}
-		whole += b.Len
-	}
 }

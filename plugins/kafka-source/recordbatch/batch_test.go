@@ -166,7 +166,7 @@ func TestRecordRefuses(t *testing.T) {
 	}
 }
 
-func TestNext(t *testing.T) {
+func TestScan(t *testing.T) {
 	a := made{first: 5, lastDelta: 4, records: []kmsg.Record{rec(0, "k", "v")}}.bytes(t)
 	b := made{first: 10, records: []kmsg.Record{rec(0, "k", "v"), rec(1, "k", "v")}}.bytes(t)
 	both := append(bytes.Clone(a), b...)
@@ -184,13 +184,14 @@ func TestNext(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var firsts []int64
-			next, whole := Next(c.in, int64(c.from), func(epoch int32, first int64) {
+			scan := Scan{Next: int64(c.from), Epoch: 7, Doubt: Doubt{10, 7}}
+			whole, _ := scan.Trusted(c.in, func(epoch int32, first int64) {
 				firsts = append(firsts, first)
 				if epoch != 7 {
 					t.Errorf("the batch at %d has epoch %d, want 7", first, epoch)
 				}
 			})
-			if next != c.next || whole != c.whole || !slices.Equal(firsts, c.firsts) {
+			if next := scan.Next; next != c.next || whole != c.whole || !slices.Equal(firsts, c.firsts) {
 				t.Errorf("Next = %d, %d, batches at %v, want %d, %d, %v", next, whole, firsts, c.next, c.whole, c.firsts)
 			}
 		})

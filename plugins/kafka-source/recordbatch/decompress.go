@@ -24,6 +24,7 @@ type Decompressor struct {
 	buf  []byte
 	src  bytes.Reader
 	zstd *zstd.Decoder
+	wide *zstd.Decoder // for windows above max
 	gzip *gzip.Reader
 	lz4  *lz4.Reader
 }
@@ -36,6 +37,9 @@ func NewDecompressor(max int) *Decompressor { return &Decompressor{max: max} }
 func (d *Decompressor) Close() {
 	if d.zstd != nil {
 		d.zstd.Close()
+	}
+	if d.wide != nil {
+		d.wide.Close()
 	}
 }
 
@@ -64,21 +68,6 @@ func (d *Decompressor) expand(b *Batch) ([]byte, error) {
 		return d.expandZstd(b.Payload)
 	}
 	return nil, fmt.Errorf("compression %d is not known", b.Codec())
-}
-
-func (d *Decompressor) expandZstd(src []byte) ([]byte, error) {
-	if d.zstd == nil {
-		z, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(uint64(d.max)))
-		if err != nil {
-			return nil, err
-		}
-		d.zstd = z
-	}
-	out, err := d.zstd.DecodeAll(src, d.buf[:0])
-	if errors.Is(err, zstd.ErrDecoderSizeExceeded) || errors.Is(err, zstd.ErrWindowSizeExceeded) {
-		err = fmt.Errorf("%w: %w", ErrTooLarge, err)
-	}
-	return out, err
 }
 
 func (d *Decompressor) expandGzip(src []byte) (_ []byte, err error) {

@@ -24,16 +24,19 @@ func FuzzRead(f *testing.F) {
 		if len(in) > crcFrom {
 			in = seal(in) // else nearly all is refused by length or checksum
 		}
-		next, whole := Next(in, 0, func(int32, int64) {})
+		var scan Scan
+		_, _ = scan.Trusted(in, func(int32, int64) {}) // it may want to see it twice
+		whole, _ := scan.Trusted(in, func(int32, int64) {})
+		next := scan.Next
 		b, rest, err := Read(in)
 		if err != nil {
 			if whole > 0 && errors.Is(err, ErrPartial) {
-				t.Fatal("Next found a whole batch where Read finds a part")
+				t.Fatal("Scan found a whole batch where Read finds a part")
 			}
 			return
 		}
 		if b.Len+len(rest) != len(in) || next < b.Next || whole < b.Len {
-			t.Fatalf("batch of %d bytes up to %d and %d bytes left of %d; Next says %d and %d", b.Len, b.Next, len(rest), len(in), next, whole)
+			t.Fatalf("batch of %d bytes up to %d and %d bytes left of %d; Scan says %d and %d", b.Len, b.Next, len(rest), len(in), next, whole)
 		}
 		d := NewDecompressor(limit)
 		defer d.Close()

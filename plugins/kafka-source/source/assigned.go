@@ -3,6 +3,8 @@ package source
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -115,37 +117,46 @@ func (r *reader) assignNamed() {
 // leader, no answer) was not seen yet.
 func (r *reader) survey(missing map[string]error) {
 	r.tellTopics(missing)
+	now := r.cluster.current()
+	r.noteFirstParts(now, missing)
 	if !r.set.storeManaged() {
 		return
 	}
-	now := r.cluster.current()
 	found := make(map[string][]int32)
-	r.announcing.Lock()
-	for _, topic := range r.set.Topics {
-		info, there := now[topic]
-		if _, known := r.firstParts[topic]; !known && (there || errors.Is(missing[topic], kerr.UnknownTopicOrPartition)) {
-			r.firstParts[topic] = len(info.leaders)
-		}
-		for n := range info.leaders {
-			if r.picked.all {
-				found[topic] = append(found[topic], n)
-			}
+	for topic, info := range now {
+		if found[topic] = r.picked.nums; r.picked.all {
+			found[topic] = slices.Collect(maps.Keys(info.leaders))
 		}
 	}
-	r.announcing.Unlock()
 	if r.table.assign(found) {
 		r.wantAnnouncement()
 	}
 }
 
-// hasPartition reports whether p can be read: a group assigns only what is
-// there, settings may name more.
-func (r *reader) hasPartition(p partition) bool {
-	if !r.set.storeManaged() || r.cluster.has(p) {
-		return true
+func (r *reader) noteFirstParts(now map[string]topicInfo, missing map[string]error) {
+	r.announcing.Lock()
+	defer r.announcing.Unlock()
+	if r.firstParts == nil {
+		r.firstParts = make(map[string]int)
+	} else if r.set.TopicPattern != "" {
+		return // what matches from now on is new
 	}
-	r.warn("the topic has no such partition, waiting for it", p.topic+strconv.Itoa(int(p.num)), "topic", p.topic, "partition", p.num)
-	return false
+	for _, topic := range r.topicNames(now, missing) {
+		info, there := now[topic]
+		if _, known := r.firstParts[topic]; !known && (there || errors.Is(missing[topic], kerr.UnknownTopicOrPartition)) {
+			r.firstParts[topic] = len(info.leaders)
+		}
+	}
+}
+
+// hasPartition reports whether p can be read. Settings may name more than there
+// is, and a group's assignment may be that of a larger topic that was deleted.
+func (r *reader) hasPartition(p partition) bool {
+	has := r.cluster.has(p)
+	if !has && slices.Contains(r.picked.nums, p.num) {
+		r.warn("the topic has no such partition, waiting for it", p.String(), "topic", p.topic, "partition", p.num)
+	}
+	return has
 }
 
 // answerMarks answers Commits where a store keeps the position: there is

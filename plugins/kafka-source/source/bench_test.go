@@ -24,6 +24,10 @@ func TestMain(m *testing.M) {
 		serveBenchTopics(n)
 		return
 	}
+	if settings := os.Getenv(memberEnv); settings != "" {
+		serveAsMember(settings)
+		return
+	}
 	code := m.Run()
 	for _, end := range atEnd {
 		end()
@@ -93,7 +97,7 @@ func benchRun(b *testing.B, addr, topic, group string, records int) {
 		FetchMaxBytes: 4 << 20, PartitionMaxBytes: 1 << 20, FetchMaxWait: 500 * time.Millisecond, MaxBatchBytes: 256 << 20,
 	}
 	h := &benchHost{done: make(chan struct{}), want: records, started: make(chan sdk.Reader, 1)}
-	r, err := open(&set, testLog(b, "bench"), h)
+	r, err := open(&set, testLog(b, "bench"), h, waitListener{sdk.Waiting, sdk.DoneWaiting})
 	if err != nil {
 		b.Fatal(err)
 	}

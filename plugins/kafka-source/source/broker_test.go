@@ -3,12 +3,14 @@ package source
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -42,7 +44,9 @@ func newBroker(t *testing.T, opts ...kfake.Opt) *broker {
 // connect makes the test's client of the brokers at addrs.
 func connect(t *testing.T, addrs []string) *broker {
 	t.Helper()
-	client, err := kgo.NewClient(kgo.SeedBrokers(addrs...), kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerLinger(0))
+	client, err := kgo.NewClient(kgo.SeedBrokers(addrs...), kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerLinger(0),
+		// A busy broker takes a while to serve a topic that it has created.
+		kgo.UnknownTopicRetries(-1), kgo.MetadataMinAge(metadataMinAge))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,7 +66,7 @@ func (b *broker) settings(group string, topics ...string) Settings {
 	return Settings{
 		Brokers: b.brokers(), Topics: topics, Group: group, Start: "earliest", ClientID: "twg-test",
 		SessionTimeout: 3 * time.Second, Heartbeat: 100 * time.Millisecond, RebalanceTimeout: 10 * time.Second,
-		RevokeTimeout: 5 * time.Second, MetadataMaxAge: 200 * time.Millisecond, StartupTimeout: 5 * time.Second,
+		RevokeTimeout: 5 * time.Second, MetadataMaxAge: 200 * time.Millisecond, StartupTimeout: waitFor, RetryTimeout: time.Hour,
 		FetchMaxBytes: 4 << 20, PartitionMaxBytes: 1 << 20, FetchMaxWait: 50 * time.Millisecond, MaxBatchBytes: 64 << 20,
 	}
 }
@@ -101,7 +105,7 @@ func (b *broker) fill(topic string, part int32, from, n int) {
 // client that never saw the old one.
 func (b *broker) produceAnew(topic string, n int) {
 	b.t.Helper()
-	p, err := kgo.NewClient(kgo.SeedBrokers(b.brokers()...), kgo.DefaultProduceTopic(topic))
+	p, err := kgo.NewClient(kgo.SeedBrokers(b.brokers()...), kgo.DefaultProduceTopic(topic), kgo.UnknownTopicRetries(-1))
 	if err != nil {
 		b.t.Fatal(err)
 	}
@@ -196,4 +200,18 @@ func clone(b []byte) []byte {
 		return nil
 	}
 	return append([]byte{}, bytes.Clone(b)...)
+}
+
+func recreate(t *testing.T, b *broker, topic string) {
+	t.Helper()
+	if _, err := b.admin.DeleteTopic(t.Context(), topic); err != nil {
+		t.Fatal(err)
+	}
+	b.poll("topic again", func() bool {
+		_, err := b.admin.CreateTopic(t.Context(), 1, 1, nil, topic)
+		if err != nil && !errors.Is(err, kerr.TopicAlreadyExists) {
+			t.Fatal(err)
+		}
+		return err == nil
+	})
 }

@@ -2,15 +2,9 @@ package source
 
 import (
 	"context"
-	"crypto/tls"
-	"crypto/x509"
-	"errors"
 	"log/slog"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/sasl"
-	"github.com/twmb/franz-go/pkg/sasl/plain"
-	"github.com/twmb/franz-go/pkg/sasl/scram"
 )
 
 // maxResponse bounds one response: a batch that is larger than what was asked
@@ -34,11 +28,10 @@ func (s *Settings) clientOptions(log *slog.Logger, g groupCallbacks) []kgo.Opt {
 		opts = append(opts, s.membership(g)...)
 	}
 	if s.TLS != nil {
-		config, _ := s.TLS.config() // checked at Configure
-		opts = append(opts, kgo.DialTLSConfig(config))
+		opts = append(opts, kgo.Dialer(s.TLS.Dial))
 	}
 	if s.SASL != nil {
-		opts = append(opts, kgo.SASL(s.SASL.mechanism()))
+		opts = append(opts, kgo.SASL(s.SASL.Login()))
 	}
 	return opts
 }
@@ -46,10 +39,14 @@ func (s *Settings) clientOptions(log *slog.Logger, g groupCallbacks) []kgo.Opt {
 // membership makes the client a member of the group.
 func (s *Settings) membership(g groupCallbacks) []kgo.Opt {
 	adjust := func(context.Context, map[string]map[int32]kgo.Offset) (map[string]map[int32]kgo.Offset, error) {
+		g.admitted()
 		return nil, nil
 	}
-	return append(s.balancing(g),
-		kgo.ConsumeTopics(s.Topics...),
+	opts := append(s.balancing(g), s.subscription()...)
+	if s.InstanceID != "" {
+		opts = append(opts, kgo.InstanceID(s.InstanceID))
+	}
+	return append(opts,
 		kgo.ConsumerGroup(s.Group),
 		kgo.DisableAutoCommit(),
 		kgo.SessionTimeout(s.SessionTimeout),
@@ -60,35 +57,6 @@ func (s *Settings) membership(g groupCallbacks) []kgo.Opt {
 		kgo.OnPartitionsRevoked(g.revoked),
 		kgo.OnPartitionsLost(g.lost),
 	)
-}
-
-func (t *TLS) config() (*tls.Config, error) {
-	c := &tls.Config{MinVersion: tls.VersionTLS12, ServerName: t.ServerName}
-	if t.CA != "" {
-		c.RootCAs = x509.NewCertPool()
-		if !c.RootCAs.AppendCertsFromPEM([]byte(t.CA)) {
-			return nil, errors.New("ca holds no certificate in PEM. Use file() to read one from a file.")
-		}
-	}
-	if t.Cert == "" && t.Key == "" {
-		return c, nil
-	}
-	pair, err := tls.X509KeyPair([]byte(t.Cert), []byte(t.Key))
-	if err != nil {
-		return nil, errors.New("cert and key are no pair in PEM. Set both or neither; use file() to read them from files.")
-	}
-	c.Certificates = []tls.Certificate{pair}
-	return c, nil
-}
-
-func (s *SASL) mechanism() sasl.Mechanism {
-	switch s.Mechanism {
-	case "plain":
-		return plain.Auth{User: s.User, Pass: s.Password}.AsMechanism()
-	case "scram-sha-256":
-		return scram.Auth{User: s.User, Pass: s.Password}.AsSha256Mechanism()
-	}
-	return scram.Auth{User: s.User, Pass: s.Password}.AsSha512Mechanism()
 }
 
 // clientLog passes the client's warnings on. While brokers are away it gives
@@ -110,10 +78,8 @@ func (l clientLog) Level() kgo.LogLevel {
 
 func (l clientLog) Log(level kgo.LogLevel, msg string, keyvals ...any) {
 	at := slog.LevelDebug
-	switch level {
-	case kgo.LogLevelError:
-		at = slog.LevelError
-	case kgo.LogLevelWarn:
+	// The client retries what it calls errors, and clientHooks report the group's.
+	if level <= kgo.LogLevelWarn && msg != "group manage loop errored" {
 		at = slog.LevelWarn
 	}
 	if at >= slog.LevelWarn {

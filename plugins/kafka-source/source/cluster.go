@@ -3,9 +3,9 @@ package source
 import (
 	"context"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"sync"
 
@@ -20,7 +20,9 @@ import (
 // methods may be called from any goroutine.
 type cluster struct {
 	client *kgo.Client
-	names  []string
+	// Either names or pattern says which topics.
+	names   []string
+	pattern *regexp.Regexp
 
 	mu      sync.Mutex
 	id      string
@@ -38,20 +40,14 @@ type leader struct{ broker, epoch int32 }
 // refresh asks for the topics' metadata. The topics that do not exist, or
 // cannot be described, are returned with the reason.
 func (c *cluster) refresh(ctx context.Context) (map[string]error, error) {
-	req := kmsg.NewPtrMetadataRequest()
-	for _, name := range c.names {
-		t := kmsg.NewMetadataRequestTopic()
-		t.Topic = kmsg.StringPtr(name)
-		req.Topics = append(req.Topics, t)
-	}
-	resp, err := req.RequestWith(ctx, c.client)
+	resp, err := metadataRequest(c.names).RequestWith(ctx, c.client)
 	if err != nil {
 		return nil, err
 	}
 	if err := kerr.ErrorForCode(resp.ErrorCode); err != nil {
 		return nil, err
 	}
-	topics, missing := readTopics(resp)
+	topics, missing := c.readTopics(resp)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if resp.ClusterID != nil {
@@ -65,24 +61,22 @@ func (c *cluster) refresh(ctx context.Context) (map[string]error, error) {
 	return missing, nil
 }
 
-// reach asks each seed broker, without trying again, until one answers. Unlike
-// refresh it tells why a broker cannot be talked to.
-func (c *cluster) reach(ctx context.Context) error {
-	var errs []error
-	for _, seed := range c.client.SeedBrokers() {
-		_, err := seed.Request(ctx, kmsg.NewPtrMetadataRequest())
-		if err == nil {
-			return nil
-		}
-		errs = append(errs, err)
+// metadataRequest asks about the named topics; nil stands for all.
+func metadataRequest(names []string) *kmsg.MetadataRequest {
+	req := kmsg.NewPtrMetadataRequest()
+	if names != nil {
+		req.Topics = make([]kmsg.MetadataRequestTopic, len(names))
 	}
-	return errors.Join(errs...)
+	for i := range names {
+		req.Topics[i].Topic = &names[i]
+	}
+	return req
 }
 
-func readTopics(resp *kmsg.MetadataResponse) (map[string]topicInfo, map[string]error) {
+func (c *cluster) readTopics(resp *kmsg.MetadataResponse) (map[string]topicInfo, map[string]error) {
 	topics, missing := make(map[string]topicInfo), make(map[string]error)
 	for _, t := range resp.Topics {
-		if t.Topic == nil {
+		if t.Topic == nil || c.pattern != nil && (t.IsInternal || !c.pattern.MatchString(*t.Topic)) {
 			continue
 		}
 		if err := kerr.ErrorForCode(t.ErrorCode); err != nil {

@@ -76,6 +76,9 @@ func (r *reader) commitOnce(ctx context.Context, marks []sdk.Mark, pending []int
 	}
 	req := kmsg.NewPtrOffsetCommitRequest()
 	req.Group = r.set.Group
+	if r.set.InstanceID != "" {
+		req.InstanceID = &r.set.InstanceID
+	}
 	if r.set.storeManaged() {
 		r.answerMarks(marks, pending, errs)
 		return nil
@@ -93,8 +96,10 @@ func (r *reader) commitOnce(ctx context.Context, marks []sdk.Mark, pending []int
 	resp, err := req.RequestWith(ctx, r.client)
 	if err != nil {
 		for _, c := range list {
-			errs[c.index] = sdk.Errorf(sdk.KindRetryable, "commit "+c.mark.Stream.String(), "%w", err)
-			again = append(again, c.index)
+			var retry bool
+			if retry, errs[c.index] = r.commitFailed(c.mark.Stream, err); retry {
+				again = append(again, c.index)
+			}
 		}
 		return again
 	}
@@ -149,14 +154,11 @@ func (r *reader) readCommit(resp *kmsg.OffsetCommitResponse, list []committable,
 		}
 		if err == nil {
 			r.table.noteCommitted(c.mark)
+			r.waits.end(subject{waitCommit, partition{s.Topic, s.Partition}})
 			continue
 		}
-		kind, retry := judgeCommit(err)
-		errs[c.index] = commitError(kind, s, err)
-		if errors.Is(err, kerr.UnknownTopicID) || errors.Is(err, kerr.UnknownTopicOrPartition) {
-			r.wantMetadata() // the topic may be another one by now
-		}
-		if retry {
+		var retry bool
+		if retry, errs[c.index] = r.commitFailed(s, err); retry {
 			again = append(again, c.index)
 		}
 	}
@@ -170,32 +172,34 @@ func responseCommitKey(t *kmsg.OffsetCommitResponseTopic, p int32) partition {
 	return partition{t.Topic, p}
 }
 
-func commitError(kind sdk.Kind, s sdk.Stream, err error) error {
-	e := sdk.Errorf(kind, "commit "+s.String(), "%w", err)
-	e.Scope = sdk.ScopeRun
-	return e
-}
-
-// judgeCommit says what can be done about the coordinator's answer.
-func judgeCommit(err error) (kind sdk.Kind, retry bool) {
+// commitFailed says what the host can do about a mark that was not stored, and
+// whether it is worth another attempt right away.
+func (r *reader) commitFailed(s sdk.Stream, err error) (retry bool, _ error) {
+	kind, p := sdk.KindRetryable, partition{s.Topic, s.Partition}
 	switch {
-	case errors.Is(err, kerr.UnknownMemberID), errors.Is(err, kerr.FencedInstanceID), errors.Is(err, kerr.FencedMemberEpoch):
+	case errors.Is(err, kerr.UnknownMemberID), errors.Is(err, kerr.FencedMemberEpoch):
 		// This member is not in the group. The runs are about to be lost.
-		return sdk.KindFenced, false
+		kind = sdk.KindFenced
 	case errors.Is(err, kerr.UnknownTopicID), errors.Is(err, kerr.UnknownTopicOrPartition):
 		// The topic is another one, and the runs are about to be lost; or the
 		// coordinator has not heard of it yet, and this member still owns it: a
 		// host that was told otherwise would not start the stream again.
-		return sdk.KindRetryable, false
-	case errors.Is(err, kerr.GroupAuthorizationFailed), errors.Is(err, kerr.TopicAuthorizationFailed),
-		errors.Is(err, kerr.OffsetMetadataTooLarge), errors.Is(err, kerr.InvalidGroupID):
-		return sdk.KindFatal, false
+		r.wantMetadata()
 	case errors.Is(err, kerr.IllegalGeneration), errors.Is(err, kerr.RebalanceInProgress), errors.Is(err, kerr.StaleMemberEpoch):
 		// A rebalance: the next attempt carries the new generation, if the
 		// stream is still assigned then.
-		return sdk.KindRetryable, true
+		retry = true
+	case errors.Is(err, context.Canceled):
+	default:
+		owned := func() bool { owned, _ := r.table.owns(p); return owned }
+		if fatal := r.failed(attempt{subject{waitCommit, p}, "commit " + p.String(), owned}, err); fatal != nil {
+			return false, fatal
+		}
+		retry = ruleFor(err) == outage
 	}
-	return sdk.KindRetryable, kerr.IsRetriable(err)
+	e := sdk.Errorf(kind, "commit "+s.String(), "%w", err)
+	e.Scope = sdk.ScopeRun
+	return retry, e
 }
 
 func fill(errs []error, at []int, err error) {

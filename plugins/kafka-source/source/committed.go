@@ -58,6 +58,8 @@ func (m metadata) incarnation(now string) string {
 type committedOffset struct {
 	position int64
 	meta     metadata
+	// adopted: it was copied from another cluster, and is to be continued.
+	adopted bool
 }
 
 // committedOffsets is all that a group has committed.
@@ -103,7 +105,7 @@ func readCommitted(resp *kmsg.OffsetFetchResponse, names map[[16]byte]string) (c
 				return nil, fmt.Errorf("%s/%d: %w", name, p.Partition, err)
 			}
 			if p.Offset >= 0 {
-				held[partition{name, p.Partition}] = committedOffset{p.Offset, parseMetadata(deref(p.Metadata))}
+				held[partition{name, p.Partition}] = committedOffset{position: p.Offset, meta: parseMetadata(deref(p.Metadata))}
 			}
 		}
 	}

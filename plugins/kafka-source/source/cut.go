@@ -2,7 +2,9 @@ package source
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -28,6 +30,40 @@ func (r *reader) diverged(ctx context.Context, x *run, first epochEnd) (part, bo
 		return part{}, false
 	}
 	return r.gapAt(x, at, sdk.GapDiverged, "the broker's log was cut and filled anew from there on")
+}
+
+var noCut = epochEnd{-1, -1}
+
+// askForCut finds out what newer brokers say with each fetch: whether the log
+// still continues what was read. It asks once for each new leader.
+func (r *reader) askForCut(ctx context.Context, x *run) (epochEnd, error) {
+	last := x.epochs.last()
+	if last < 0 || x.askedEpoch <= max(last, x.checkedEpoch) {
+		return noCut, nil
+	}
+	at, err := r.endOfEpoch(ctx, x, last)
+	if err != nil && !r.cannotTellCuts(ctx, err) {
+		return noCut, err
+	}
+	if err == nil && at.end >= 0 && (at.end < x.next || at.epoch >= 0 && at.epoch < last) {
+		return at, nil
+	}
+	x.checkedEpoch = x.askedEpoch // also if the broker cannot say
+	return noCut, nil
+}
+
+// cannotTellCuts reports whether endOfEpoch has failed because the broker does
+// not offer the request to consumers.
+func (r *reader) cannotTellCuts(ctx context.Context, err error) bool {
+	if errors.Is(err, kerr.ClusterAuthorizationFailed) || errors.Is(err, kerr.UnsupportedVersion) {
+		return true
+	}
+	ctx, cancel := context.WithTimeout(ctx, metadataAttempt)
+	defer cancel()
+	resp, err := kmsg.NewPtrApiVersionsRequest().RequestWith(ctx, r.client)
+	return err == nil && resp.ErrorCode == 0 && !slices.ContainsFunc(resp.ApiKeys, func(k kmsg.ApiVersionsResponseApiKey) bool {
+		return k.ApiKey == kmsg.OffsetForLeaderEpoch.Int16()
+	})
 }
 
 // cutAt is the first position whose record is another one than was read. Two

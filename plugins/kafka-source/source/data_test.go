@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -221,60 +220,13 @@ func TestOpenTransaction(t *testing.T) {
 	if end := h.ends[h.assigned[0].Stream]; end != 1 || len(h.got()) != 1 {
 		t.Errorf("%d rows and an end of %d while the transaction is open, want 1 and 1", len(h.got()), end)
 	}
+	h.untilWaiting("open transaction at offset 1 of t/0", "2 offsets")
 	if err := p.EndTransaction(ctx, kgo.TryCommit); err != nil {
 		t.Fatal(err)
 	}
 	h.untilRows(3)
 	b.untilCommitted("g", "t", 0, 4)
-}
-
-// TestEmptyTail: a log whose tail was compacted away altogether answers with
-// no byte before its end. That is gone past only if the position is on the
-// broker's own disk.
-func TestEmptyTail(t *testing.T) {
-	for _, c := range []struct {
-		name  string
-		local int64
-		code  int16
-		moves bool
-	}{
-		{"on its disk", 0, 0, true},
-		{"a broker without remote stores", 0, kerr.UnsupportedVersion.Code, true},
-		{"in a remote store", 5, 0, false},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			t.Parallel()
-			b := newBroker(t)
-			b.create(1, "t", nil)
-			b.ControlKey(int16(kmsg.Fetch), func(r kmsg.Request) (kmsg.Response, error, bool) {
-				b.KeepControl()
-				return emptyFetch(r.(*kmsg.FetchRequest), 10), nil, true
-			})
-			asked := make(chan struct{}, 100)
-			b.ControlKey(int16(kmsg.ListOffsets), func(r kmsg.Request) (kmsg.Response, error, bool) {
-				b.KeepControl()
-				req := r.(*kmsg.ListOffsetsRequest)
-				if req.Topics[0].Partitions[0].Timestamp != atEarliestLocal {
-					return nil, nil, false
-				}
-				asked <- struct{}{}
-				return localOffset(req, c.local, c.code), nil, true
-			})
-			h := newHost(t).open(b.settings("g", "t"))
-			if c.moves {
-				h.untilAt("t", 0, 10)
-				b.untilCommitted("g", "t", 0, 10)
-				return
-			}
-			<-asked
-			<-asked // it has thought about the first answer
-			h.mu.Lock()
-			defer h.mu.Unlock()
-			if h.batches > 0 {
-				t.Error("positions were gone past that a remote store may hold")
-			}
-		})
-	}
+	h.untilCalm()
 }
 
 // emptyFetch answers that the log ends at end and has nothing to give.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -32,7 +33,7 @@ func TestFailures(t *testing.T) {
 		{"an old message format", nil, func(b *broker) {
 			b.corrupt(func(raw []byte) { raw[16] = 1 })
 		}, []string{"t/0", "offset 1", "message format 1"}},
-		{"a topic that may not be read", nil, func(b *broker) {
+		{"a topic that may not be read", func(s *Settings) { s.RetryTimeout = time.Millisecond }, func(b *broker) {
 			b.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}, Err: kerr.TopicAuthorizationFailed, Count: -1})
 		}, []string{"t/0", "READ"}},
 	} {

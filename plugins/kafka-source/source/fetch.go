@@ -2,7 +2,7 @@ package source
 
 import (
 	"context"
-	"strconv"
+	"fmt"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -49,6 +49,7 @@ func (r *reader) fetchFrom(ctx context.Context, broker int32) {
 		if !r.handOver(ctx, c) {
 			r.budget.add(-c.bytes)
 		}
+		r.expireRoutes(runs)
 		r.table.release(runs)
 	}
 }
@@ -57,10 +58,7 @@ func (r *reader) fetchFrom(ctx context.Context, broker int32) {
 func (r *reader) nextRuns(ctx context.Context, broker int32) []*run {
 	for {
 		changed := r.table.watch()
-		runs, wait := r.table.take(func(x *run) bool {
-			l, ok := r.cluster.leader(x)
-			return ok && l.broker == broker
-		})
+		runs, wait := r.table.take(func(x *run) bool { return r.servedBy(x, broker) })
 		if len(runs) > 0 {
 			return runs
 		}
@@ -112,7 +110,7 @@ func (r *reader) handOver(ctx context.Context, c chunk) bool {
 // fetch makes one request.
 func (r *reader) fetch(ctx context.Context, broker int32, runs []*run, bytes int64) (chunk, error) {
 	req := r.fetchRequest(runs, bytes)
-	resp, err := r.client.Broker(int(broker)).Request(ctx, req)
+	resp, err := r.client.Broker(int(broker)).Request(ctx, versioned(req))
 	if err != nil {
 		return chunk{}, err
 	}
@@ -127,15 +125,16 @@ func (r *reader) fetch(ctx context.Context, broker int32, runs []*run, bytes int
 func (r *reader) fetchRequest(runs []*run, bytes int64) *kmsg.FetchRequest {
 	req := kmsg.NewPtrFetchRequest()
 	req.MaxWaitMillis = int32(r.set.FetchMaxWait.Milliseconds())
+	req.Rack = r.rackFor(runs)
 	req.MinBytes = 1
 	req.MaxBytes = int32(bytes)
 	req.IsolationLevel = 1 // read_committed
-	topics := make(map[[16]byte]int)
+	topics := make(map[string]int)
 	for _, x := range runs {
-		i, ok := topics[x.topicID]
+		i, ok := topics[x.stream.Topic]
 		if !ok {
 			i = len(req.Topics)
-			topics[x.topicID] = i
+			topics[x.stream.Topic] = i
 			t := kmsg.NewFetchRequestTopic()
 			t.Topic, t.TopicID = x.stream.Topic, x.topicID
 			req.Topics = append(req.Topics, t)
@@ -145,6 +144,7 @@ func (r *reader) fetchRequest(runs []*run, bytes int64) *kmsg.FetchRequest {
 		if l, ok := r.cluster.leader(x); ok {
 			p.CurrentLeaderEpoch = l.epoch
 		}
+		x.askedEpoch = p.CurrentLeaderEpoch
 		p.FetchOffset = x.next
 		p.LastFetchedEpoch = x.epochs.last()
 		p.PartitionMaxBytes = int32(min(bytes, int64(r.set.PartitionMaxBytes)))
@@ -155,14 +155,29 @@ func (r *reader) fetchRequest(runs []*run, bytes int64) *kmsg.FetchRequest {
 
 const fetchBackoff = 200 * time.Millisecond
 
-// fetchFailed keeps the runs back for a moment and asks who leads them now.
+// fetchFailed handles an error of a whole request.
 func (r *reader) fetchFailed(ctx context.Context, broker int32, runs []*run, err error) {
 	if ctx.Err() != nil {
 		return
 	}
-	r.warn("fetch failed, trying again", strconv.Itoa(int(broker)), "broker", broker, "error", err)
 	for _, x := range runs {
-		r.table.retryLater(x, fetchBackoff)
+		r.fetchAgain(x, fmt.Errorf("broker %d: %w", broker, err))
 	}
+}
+
+// fetchAgain keeps a run back for a moment and asks who leads it now.
+func (r *reader) fetchAgain(x *run, err error) {
+	if x.fromFollower() {
+		r.warn("the replica in this rack fails, reading from the leader", "", "partition", x.partition().String(), "error", err)
+		r.backToLeader(x)
+		return
+	}
+	r.retryOrHalt(attempt{x.subject(waitFetch), fmt.Sprintf("fetch %s at offset %d", x.partition(), x.next), r.isRead(x)}, err)
+	r.table.retryLater(x, fetchBackoff)
 	r.wantMetadata()
+}
+
+// isRead tells for how long a run's waits matter.
+func (r *reader) isRead(x *run) func() bool {
+	return func() bool { return !r.table.isOver(x) && r.cluster.has(x.partition()) }
 }

@@ -2,6 +2,7 @@ package source
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -15,20 +16,28 @@ type groupCallbacks struct {
 	assigned, revoked, lost func(context.Context, *kgo.Client, map[string][]int32)
 	// shared comes before the others when partitions were shared out eagerly.
 	shared func(mine map[string][]int32)
+	// admitted: the group has let this member join and read its offsets.
+	admitted func()
 }
 
 func (r *reader) groupCallbacks(ctx context.Context) groupCallbacks {
+	admitted := func() { r.waits.end(groupRefuses) }
 	return groupCallbacks{
+		admitted: admitted,
 		assigned: func(_ context.Context, _ *kgo.Client, parts map[string][]int32) {
-			if len(parts) > 0 {
-				r.table.assign(parts)
-				r.others.join()
-				r.wantAnnouncement()
-				wake(r.othersWanted)
+			r.joined.Store(true)
+			if len(parts) == 0 {
+				admitted() // there are no offsets to read
+				return
 			}
+			r.table.assign(parts)
+			r.others.join()
+			r.wantAnnouncement()
+			wake(r.othersWanted)
 		},
 		revoked: func(_ context.Context, _ *kgo.Client, parts map[string][]int32) { r.revoked(ctx, parts) },
 		lost: func(_ context.Context, _ *kgo.Client, parts map[string][]int32) {
+			r.joined.Store(false)
 			r.givingUp(ctx, parts)
 			r.lost(parts, "the group membership was lost, joining again")
 			r.givenUp(parts)
@@ -94,14 +103,14 @@ const announceRetry = 500 * time.Millisecond
 // announce tells the host about new assignments, with what the group has
 // committed. It tries again until that is known.
 func (r *reader) announce(ctx context.Context) {
+	reading := attempt{subject{kind: "offsets"}, "read the topics and their committed offsets", func() bool { return len(r.table.unannounced()) > 0 }}
 	for {
 		var retry <-chan time.Time
 		if parts := r.table.unannounced(); len(parts) > 0 {
-			done, err := r.announceThese(ctx, parts)
-			if err != nil && ctx.Err() == nil {
-				r.warn("cannot read the topics, or what the group has committed, trying again", "", "group", r.set.Group, "error", err)
-			}
-			if !done {
+			if err := r.announceThese(ctx, parts); err == nil {
+				r.waits.end(reading.subject)
+			} else if ctx.Err() == nil {
+				r.retryOrHalt(reading, err)
 				retry = time.After(announceRetry)
 			}
 			r.tellTopicsAgain() // the host has them now
@@ -115,26 +124,27 @@ func (r *reader) announce(ctx context.Context) {
 	}
 }
 
-// announceThese announces what it can of parts; done: that was all.
-func (r *reader) announceThese(ctx context.Context, parts []partition) (done bool, err error) {
+// announceThese announces those of parts that exist. watchMetadata looks out
+// for the others.
+func (r *reader) announceThese(ctx context.Context, parts []partition) error {
 	missing, err := r.cluster.refresh(ctx)
 	if err != nil {
-		return false, err
+		return err
 	}
 	r.survey(missing)
 	r.wantMetadata() // whoever leads the new partitions must be fetched from
+	// What appears while the offsets are read would seem to have none.
+	parts = slices.DeleteFunc(parts, func(p partition) bool { return !r.hasPartition(p) })
 	held, err := r.held(ctx)
 	if err != nil {
-		return false, err
+		return err
 	}
 	r.announcing.Lock()
 	defer r.announcing.Unlock()
 	var list []sdk.Assignment
-	done = true
 	for _, p := range parts {
 		id, topicID, count, ok := r.cluster.identify(p)
-		if !ok || !r.hasPartition(p) {
-			done = false // the topic is not there (any more, or yet)
+		if !ok || !r.cluster.has(p) {
 			continue
 		}
 		parts := r.partsAtFirst(id, held, count)
@@ -143,9 +153,9 @@ func (r *reader) announceThese(ctx context.Context, parts []partition) (done boo
 		}
 	}
 	if len(list) == 0 {
-		return done, nil
+		return nil
 	}
-	return done, r.events.Assigned(ctx, list)
+	return r.events.Assigned(ctx, list)
 }
 
 // held is what the group has committed; nothing where there is no group.
@@ -153,33 +163,8 @@ func (r *reader) held(ctx context.Context) (committedOffsets, error) {
 	if r.set.storeManaged() {
 		return nil, nil
 	}
-	return fetchCommitted(ctx, r.client, r.set.Group, r.cluster.current())
-}
-
-// partsAtFirst is how many partitions the stream's topic had when it was first
-// read. Without a group that is known only since this source was opened. The
-// caller holds announcing.
-func (r *reader) partsAtFirst(id sdk.Stream, held committedOffsets, count int) int {
-	switch {
-	case r.recreated[id.Topic]:
-		return 0
-	case r.set.storeManaged():
-		return r.firstParts[id.Topic]
-	}
-	return held.firstParts(id, count)
-}
-
-// assignment says what the group knows about a stream. A partition that was
-// added after the group's first run, also with a topic that was created anew,
-// begins at its first record whatever start says: nobody decided to leave its
-// records out.
-func (r *reader) assignment(p partition, id sdk.Stream, held committedOffsets, parts int) sdk.Assignment {
-	a := sdk.Assignment{Stream: id, Committed: sdk.NoPosition, Initial: sdk.StartEarliest}
-	if o, ok := held[p]; ok {
-		a.Committed, a.CommittedIncarnation, a.Marked = o.position, o.meta.incarnation(id.Incarnation), o.meta.Version != 0
-	}
-	if r.set.Start == "latest" && int(p.num) < parts {
-		a.Initial = sdk.StartLatest
-	}
-	return a
+	topics := r.cluster.current()
+	held, err := fetchCommitted(ctx, r.client, r.set.Group, topics)
+	r.adopt(held, topics)
+	return held, err
 }

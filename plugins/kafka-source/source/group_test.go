@@ -302,9 +302,9 @@ func TestRecreated(t *testing.T) {
 // commitAs commits partition 0 as a program that is no member does.
 func (b *broker) commitAs(group, topic string, at int64, meta string) {
 	b.t.Helper()
-	var os kadm.Offsets
-	os.Add(kadm.Offset{Topic: topic, Partition: 0, At: at, LeaderEpoch: -1, Metadata: meta})
-	if err := b.admin.CommitAllOffsets(b.t.Context(), group, os); err != nil {
+	var offsets kadm.Offsets
+	offsets.Add(kadm.Offset{Topic: topic, Partition: 0, At: at, LeaderEpoch: -1, Metadata: meta})
+	if err := b.admin.CommitAllOffsets(b.t.Context(), group, offsets); err != nil {
 		b.t.Fatal(err)
 	}
 }
@@ -344,7 +344,8 @@ func TestCommitErrors(t *testing.T) {
 		{kerr.StaleMemberEpoch, 2, 0},
 		{kerr.FencedMemberEpoch, 1, sdk.KindFenced},
 		{kerr.UnknownMemberID, 1, sdk.KindFenced},
-		{kerr.GroupAuthorizationFailed, 1, sdk.KindFatal},
+		{kerr.GroupAuthorizationFailed, 1, sdk.KindRetryable},
+		{kerr.TopicAuthorizationFailed, 1, sdk.KindRetryable},
 		{kerr.OffsetMetadataTooLarge, 1, sdk.KindFatal},
 		{kerr.UnknownServerError, 1, sdk.KindRetryable},
 		{kerr.UnknownTopicOrPartition, 1, sdk.KindRetryable}, // a coordinator that is behind: the stream is still ours

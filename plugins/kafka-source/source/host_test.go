@@ -69,6 +69,7 @@ type host struct {
 	cursors              []sdk.Cursor
 	topics               [][]sdk.Topic
 	ends                 map[sdk.Stream]int64
+	waits                map[string]sdk.Wait
 	failed               []error
 	errs                 []error // rules that were broken
 }
@@ -97,7 +98,7 @@ func newRun() uint64 {
 func newHost(t *testing.T) *host {
 	return &host{
 		t: t, name: "host", limits: sdk.DefaultLimits, commit: true, start: true, credit: 64 << 20,
-		changed: make(chan struct{}), runs: make(map[uint64]*hostRun), ends: make(map[sdk.Stream]int64),
+		waits: make(map[string]sdk.Wait), changed: make(chan struct{}), runs: make(map[uint64]*hostRun), ends: make(map[sdk.Stream]int64),
 	}
 }
 
@@ -108,7 +109,7 @@ func (h *host) open(set Settings) *host {
 	if h.extraLog != nil {
 		log = slog.New(slog.NewTextHandler(h.extraLog, nil))
 	}
-	r, err := open(&set, log, h)
+	r, err := open(&set, log, h, waitListener{h.beginWait, h.endWait})
 	if err != nil {
 		h.t.Fatal(err)
 	}
@@ -158,7 +159,7 @@ func (h *host) until(what string, ok func() bool) {
 		case <-deadline:
 			h.mu.Lock()
 			defer h.mu.Unlock()
-			h.t.Fatalf("%s: no %s after %v: %d rows, assigned %v, gaps %v, lost %v, revoked %v, failed %v, broken rules %v", h.name, what, waitFor, len(h.rows), h.assigned, h.gaps, h.lost, h.revoked, h.failed, h.errs)
+			h.t.Fatalf("%s: no %s after %v: %d rows, assigned %v, gaps %v, lost %v, revoked %v, failed %v, waits %v, broken rules %v", h.name, what, waitFor, len(h.rows), h.assigned, h.gaps, h.lost, h.revoked, h.failed, h.waits, h.errs)
 		}
 	}
 }
@@ -329,25 +330,29 @@ func (h *host) Assigned(ctx context.Context, list []sdk.Assignment) error {
 // same incarnation, else where Initial says, with the decision recorded
 // before it.
 func (h *host) startThese(list []sdk.Assignment) {
-	ctx, cancel := context.WithTimeout(context.Background(), 60*time.Second)
-	defer cancel()
+	ctx := h.t.Context()
 	h.until("reader", func() bool { return h.reader != nil })
 	for _, a := range list {
-		run, from := newRun(), a.Committed
-		if from < 0 || a.CommittedIncarnation != a.Stream.Incarnation {
-			got, err := h.reader.Resolve(ctx, []sdk.Query{{Stream: a.Stream, At: a.Initial}})
-			if err != nil {
-				h.t.Logf("%s: resolve: %v", h.name, err)
-				return
-			}
-			from = got[0].Position
-			if err := h.reader.Commit(ctx, []sdk.Mark{{Stream: a.Stream, Run: run, Next: from}}); err != nil {
-				h.t.Logf("%s: commit before start: %v", h.name, err)
-				return
-			}
+		err := h.startOne(ctx, a)
+		for err != nil && sdk.KindOf(err) == sdk.KindRetryable && pause(ctx, commitRetry) {
+			err = h.startOne(ctx, a)
 		}
-		_ = h.startAt(a.Stream, run, from)
 	}
+}
+
+func (h *host) startOne(ctx context.Context, a sdk.Assignment) error {
+	run, from := newRun(), a.Committed
+	if from < 0 || a.CommittedIncarnation != a.Stream.Incarnation {
+		got, err := h.reader.Resolve(ctx, []sdk.Query{{Stream: a.Stream, At: a.Initial, TimestampMS: a.TimestampMS}})
+		if err != nil {
+			return err
+		}
+		from = got[0].Position
+		if errs := h.reader.Commit(ctx, []sdk.Mark{{Stream: a.Stream, Run: run, Next: from}}); errs != nil {
+			return errs[0]
+		}
+	}
+	return h.startAt(a.Stream, run, from)
 }
 
 func (h *host) startAt(s sdk.Stream, run uint64, from int64) error {

@@ -15,6 +15,7 @@ import (
 const (
 	atLatest        = -1 // with read_committed: the last stable offset
 	atEarliest      = -2
+	atMaxTimestamp  = -3 // the record with the newest timestamp
 	atEarliestLocal = -4 // what the broker has on its own disk
 )
 
@@ -22,6 +23,7 @@ const (
 type answer struct {
 	position int64
 	err      error
+	version  int16 // of the response
 }
 
 // listOffsets asks the leaders where the partitions are at a timestamp. Every
@@ -56,7 +58,7 @@ func collectOffsets(shards []kgo.ResponseShard, at map[partition]int64) (map[par
 		}
 		for _, t := range s.Resp.(*kmsg.ListOffsetsResponse).Topics {
 			for _, p := range t.Partitions {
-				answers[partition{t.Topic, p.Partition}] = answer{p.Offset, kerr.ErrorForCode(p.ErrorCode)}
+				answers[partition{t.Topic, p.Partition}] = answer{p.Offset, kerr.ErrorForCode(p.ErrorCode), s.Resp.GetVersion()}
 			}
 		}
 	}
@@ -69,7 +71,7 @@ func collectOffsets(shards []kgo.ResponseShard, at map[partition]int64) (map[par
 			if err == nil {
 				err = fmt.Errorf("the broker did not answer for %s/%d", p.topic, p.num)
 			}
-			answers[p] = answer{sdk.NoPosition, err}
+			answers[p] = answer{position: sdk.NoPosition, err: err}
 		}
 	}
 	return answers, nil
@@ -86,12 +88,9 @@ func (r *reader) resolve(ctx context.Context, queries []sdk.Query) ([]sdk.Resolv
 		}
 		at[partition{q.Stream.Topic, q.Stream.Partition}] = timestamp
 	}
-	answers, err := listOffsets(ctx, r.client, at)
+	answers, err := r.offsetsOrEnds(ctx, at)
 	if err != nil {
 		return nil, sdk.Errorf(sdk.KindRetryable, "list offsets", "%w", err)
-	}
-	if err := r.fillLatest(ctx, answers); err != nil {
-		return nil, err
 	}
 	// A topic that was created anew in between would give positions of
 	// another stream.
@@ -115,26 +114,29 @@ func queryTimestamp(q sdk.Query) (int64, error) {
 	return 0, sdk.Errorf(sdk.KindFatal, "resolve "+q.Stream.String(), "%s (%d ms) is not a position", q.At, q.TimestampMS)
 }
 
-// fillLatest asks again for the partitions that have nothing at or after the
-// timestamp: they begin at their end.
-func (r *reader) fillLatest(ctx context.Context, answers map[partition]answer) error {
-	again := make(map[partition]int64)
-	for p, a := range answers {
-		if a.err == nil && a.position < 0 {
-			again[p] = atLatest
+// offsetsOrEnds is listOffsets, with the end of each partition that has nothing
+// at or after its timestamp. The ends are asked for first, or a record that
+// arrives between the two questions would be left out.
+func (r *reader) offsetsOrEnds(ctx context.Context, at map[partition]int64) (_ map[partition]answer, err error) {
+	timed := make(map[partition]int64)
+	for p, timestamp := range at {
+		if timestamp >= 0 {
+			timed[p] = atLatest
 		}
 	}
-	if len(again) == 0 {
-		return nil
+	var ends map[partition]answer
+	if len(timed) > 0 {
+		if ends, err = listOffsets(ctx, r.client, timed); err != nil {
+			return nil, err
+		}
 	}
-	ends, err := listOffsets(ctx, r.client, again)
-	if err != nil {
-		return sdk.Errorf(sdk.KindRetryable, "list offsets", "%w", err)
+	answers, err := listOffsets(ctx, r.client, at)
+	for p, end := range ends {
+		if a := answers[p]; a.err == nil && a.position < 0 {
+			answers[p] = end
+		}
 	}
-	for p, a := range ends {
-		answers[p] = a
-	}
-	return nil
+	return answers, err
 }
 
 func (r *reader) resolved(queries []sdk.Query, answers map[partition]answer) ([]sdk.Resolved, error) {

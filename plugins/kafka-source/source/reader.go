@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -13,8 +14,8 @@ import (
 )
 
 // reader is an open source. Its goroutines, all ended by Close: announce,
-// watchMetadata, reportLag, watchGroup, watchOthers, the sender, and one fetchFrom a
-// broker.
+// watchMetadata, reportLag, watchGroup, watchOthers, explainAssignment,
+// reviewAssignment, the report of waits, the sender, and one fetchFrom a broker.
 type reader struct {
 	set     *Settings
 	log     *slog.Logger
@@ -26,6 +27,9 @@ type reader struct {
 	budget  *budget
 	commits turns
 	chunks  chan chunk
+	waits   waits
+	// joined: the group has answered this member, if only with no partitions.
+	joined atomic.Bool
 
 	// announcing is held while the host is told about streams, so that it
 	// hears of a stream before it hears of its end.
@@ -44,7 +48,7 @@ type reader struct {
 	lacking bool
 	others  *elsewhere
 
-	// picked and firstParts are used where the settings name partitions.
+	// picked is used where the settings name partitions.
 	// firstParts is how many a topic had when this source first saw it; guarded
 	// by announcing.
 	picked     picked
@@ -55,9 +59,10 @@ type reader struct {
 	cancel  context.CancelFunc
 	wg      sync.WaitGroup
 	closing sync.Once
+	halting sync.Once
 }
 
-func open(set *Settings, log *slog.Logger, ev sdk.Events) (*reader, error) {
+func open(set *Settings, log *slog.Logger, ev sdk.Events, listener waitListener) (*reader, error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	r := &reader{
 		set: set, log: log, events: ev,
@@ -69,22 +74,26 @@ func open(set *Settings, log *slog.Logger, ev sdk.Events) (*reader, error) {
 		othersWanted:   make(chan struct{}, 1),
 		others:         newElsewhere(),
 		recreated:      make(map[string]bool),
-		firstParts:     make(map[string]int),
 		cancel:         cancel,
 	}
-	client, err := kgo.NewClient(set.clientOptions(log, r.groupCallbacks(ctx))...)
+	client, err := kgo.NewClient(append(set.clientOptions(log, r.groupCallbacks(ctx)), kgo.WithHooks(clientHooks{r}))...)
 	if err != nil {
 		cancel()
 		return nil, sdk.Errorf(sdk.KindFatal, "make client", "%w", err)
 	}
 	r.client = client
-	r.cluster = &cluster{client: client, names: set.Topics}
+	r.cluster = &cluster{client: client, names: set.Topics, pattern: set.pattern()}
 	if set.storeManaged() {
 		r.assignNamed()
 	} else {
 		r.wg.Go(func() { r.watchGroup(ctx) })
 		r.wg.Go(func() { r.watchOthers(ctx) })
+		r.wg.Go(func() { r.explainAssignment(ctx) })
+		if set.InstanceID != "" {
+			r.wg.Go(func() { r.reviewAssignment(ctx) })
+		}
 	}
+	r.wg.Go(func() { r.waits.report(ctx, listener) })
 	r.wg.Go(func() { r.announce(ctx) })
 	r.wg.Go(func() { r.watchMetadata(ctx) })
 	r.wg.Go(func() { r.reportLag(ctx) })
@@ -151,6 +160,7 @@ const leaveTimeout = 2 * time.Second
 func (r *reader) Close(ctx context.Context) error {
 	r.closing.Do(func() {
 		r.cancel()
+		r.halting.Do(func() {}) // what fails from here on is of no interest
 		r.wg.Wait()
 		leave, cancel := context.WithTimeout(context.WithoutCancel(ctx), leaveTimeout)
 		defer cancel()

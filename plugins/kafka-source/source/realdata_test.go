@@ -145,6 +145,7 @@ func TestRealOpenTransaction(t *testing.T) {
 	if n := len(h.got()); n != 2 {
 		t.Errorf("%d rows before the transaction ended, want the 2 before it", n)
 	}
+	h.untilWaiting("open transaction at offset 2", "3 offsets")
 	if err := p.EndTransaction(t.Context(), kgo.TryCommit); err != nil {
 		t.Fatal(err)
 	}

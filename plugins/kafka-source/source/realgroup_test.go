@@ -3,16 +3,12 @@
 package source
 
 import (
-	"bytes"
 	"context"
-	"errors"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/twg-io/twg/sdk"
@@ -302,24 +298,6 @@ func TestRealOtherProtocol(t *testing.T) {
 	}
 }
 
-// linesOf keeps what was logged.
-type linesOf struct {
-	mu   sync.Mutex
-	text bytes.Buffer
-}
-
-func (l *linesOf) Write(b []byte) (int, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.text.Write(b)
-}
-
-func (l *linesOf) has(part string) bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return strings.Contains(l.text.String(), part)
-}
-
 // TestRealRecreated: a topic that is deleted and created again, while it is
 // read and while nobody reads. The old position stands for nothing new.
 func TestRealRecreated(t *testing.T) {
@@ -361,18 +339,4 @@ func TestRealRecreated(t *testing.T) {
 			b.untilCommitted(group, topic, 0, 25)
 		})
 	}
-}
-
-func recreate(t *testing.T, b *broker, topic string) {
-	t.Helper()
-	if _, err := b.admin.DeleteTopic(t.Context(), topic); err != nil {
-		t.Fatal(err)
-	}
-	b.poll("topic again", func() bool {
-		_, err := b.admin.CreateTopic(t.Context(), 1, 1, nil, topic)
-		if err != nil && !errors.Is(err, kerr.TopicAlreadyExists) {
-			t.Fatal(err)
-		}
-		return err == nil
-	})
 }

@@ -3,13 +3,12 @@ package source
 import (
 	"context"
 	"errors"
-	"time"
+	"fmt"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/twg-io/twg/plugins/kafka-source/recordbatch"
-	"github.com/twg-io/twg/sdk"
 )
 
 // readResponse sorts a Fetch response by runs and notes where each goes on.
@@ -31,9 +30,13 @@ func (r *reader) readResponse(ctx context.Context, resp *kmsg.FetchResponse, run
 			p = byTopic[partition{x.stream.Topic, x.stream.Partition}]
 		}
 		if p == nil {
-			continue // a broker leaves out what it had no room for
+			// A broker leaves out what it had no room for, and everything over a quota.
+			if total == 0 && resp.ThrottleMillis == 0 {
+				r.fetchAgain(x, errors.New("the broker's answer leaves it out"))
+			}
+			continue
 		}
-		if got, ok := r.readPartition(ctx, x, p, total); ok {
+		if got, ok := r.readPartition(ctx, x, p, resp.Version, total); ok {
 			c.parts = append(c.parts, got)
 		}
 	}
@@ -52,99 +55,66 @@ func responseKey(t *kmsg.FetchResponseTopic, p int32) partition {
 
 // readPartition takes what a response says of one run; false: nothing that
 // the sender has to know.
-func (r *reader) readPartition(ctx context.Context, x *run, p *kmsg.FetchResponseTopicPartition, total int) (part, bool) {
-	if err := kerr.ErrorForCode(p.ErrorCode); err != nil {
-		return r.partitionFailed(ctx, x, err)
+func (r *reader) readPartition(ctx context.Context, x *run, p *kmsg.FetchResponseTopicPartition, version int16, total int) (part, bool) {
+	err := kerr.ErrorForCode(p.ErrorCode)
+	outside := errors.Is(err, kerr.OffsetOutOfRange)
+	cut := epochEnd{p.DivergingEpoch.Epoch, p.DivergingEpoch.EndOffset}
+	if outside {
+		err = nil
 	}
-	if p.DivergingEpoch.EndOffset >= 0 {
-		return r.diverged(ctx, x, epochEnd{p.DivergingEpoch.Epoch, p.DivergingEpoch.EndOffset})
+	if err == nil && version < firstFetchWithCuts {
+		cut, err = r.askForCut(ctx, x)
 	}
-	epochs := x.epochs
-	next, whole := recordbatch.Next(p.RecordBatches, x.next, func(epoch int32, first int64) { epochs = epochs.with(epoch, first) })
 	switch {
-	case whole > 0:
-		r.table.progress(x, next, epochs)
-	case len(p.RecordBatches) > 0:
-		// Not one whole batch, or one that cannot be read: the sender says
-		// which it is.
-		r.table.retryLater(x, fetchBackoff)
-		return part{run: x, next: x.next, batches: p.RecordBatches}, true
-	case total == 0 && r.emptyTail(ctx, x, p):
-		next = p.LastStableOffset
-		r.table.progress(x, next, epochs)
-	default:
-		return part{}, false
-	}
-	return part{run: x, next: next, batches: p.RecordBatches[:whole], aborted: p.AbortedTransactions}, true
-}
-
-const tailBackoff = time.Second
-
-// emptyTail reports whether there is nothing between a run's position and the
-// end of its log: compaction may have removed all of it. An empty answer
-// alone does not prove that, because a broker may also be waiting for a
-// remote store; so the position must lie in the broker's own part of the log.
-func (r *reader) emptyTail(ctx context.Context, x *run, p *kmsg.FetchResponseTopicPartition) bool {
-	if p.LastStableOffset <= x.next {
-		return false
-	}
-	key := partition{x.stream.Topic, x.stream.Partition}
-	answers, err := listOffsets(ctx, r.client, map[partition]int64{key: atEarliestLocal})
-	if err == nil {
-		err = answers[key].err
-	}
-	if errors.Is(err, kerr.UnsupportedVersion) {
-		return true // a broker without remote stores
-	}
-	if err == nil && answers[key].position >= 0 && answers[key].position <= x.next {
-		return true
-	}
-	r.table.retryLater(x, tailBackoff)
-	return false
-}
-
-// partitionFailed handles an error that the broker gave for one partition.
-func (r *reader) partitionFailed(ctx context.Context, x *run, err error) (part, bool) {
-	switch {
-	case errors.Is(err, kerr.OffsetOutOfRange):
+	case err != nil:
+		r.fetchAgain(x, err)
+	case x.fromFollower() && (outside || cut.end >= 0):
+		r.backToLeader(x)
+	case cut.end >= 0:
+		return r.diverged(ctx, x, cut)
+	case outside:
 		return r.outOfRange(ctx, x)
-	case errors.Is(err, kerr.TopicAuthorizationFailed):
-		r.events.Fail(sdk.Errorf(sdk.KindFatal, "fetch "+x.stream.String(), "the user may not read the topic: allow READ on it: %w", err))
+	case len(p.RecordBatches) > 0:
+		return r.readBatches(x, p, len(p.RecordBatches) == total)
+	case p.PreferredReadReplica >= 0 && r.set.Rack != "":
+		r.follow(x, p.PreferredReadReplica)
+	default:
+		if total == 0 || p.LastStableOffset <= x.next { // else it only had no room
+			r.waits.end(x.subject(waitFetch))
+		}
+		return r.readEmpty(ctx, x, p, total == 0)
 	}
-	r.warn("fetch failed, trying again", x.stream.String(), "stream", x.stream.String(), "position", x.next, "error", err)
-	r.table.retryLater(x, fetchBackoff)
-	r.wantMetadata()
 	return part{}, false
 }
 
-// outOfRange makes a gap of a position that the log does not reach.
-func (r *reader) outOfRange(ctx context.Context, x *run) (part, bool) {
-	key := partition{x.stream.Topic, x.stream.Partition}
-	first, err := listOffsets(ctx, r.client, map[partition]int64{key: atEarliest})
-	last, err2 := listOffsets(ctx, r.client, map[partition]int64{key: atLatest})
-	if err = errors.Join(err, err2, first[key].err, last[key].err); err != nil {
-		r.warn("list offsets after an offset out of range, trying again", x.stream.String(), "stream", x.stream.String(), "error", err)
-		r.table.retryLater(x, fetchBackoff)
-		return part{}, false
+// readBatches passes on the batches that can be trusted. The others are
+// fetched again. alone: no other partition had any.
+func (r *reader) readBatches(x *run, p *kmsg.FetchResponseTopicPartition, alone bool) (part, bool) {
+	epochs := x.epochs
+	scan := recordbatch.Scan{Next: x.next, Epoch: max(x.askedEpoch, epochs.last()), Doubt: x.doubt}
+	whole, err := scan.Trusted(p.RecordBatches, func(epoch int32, first int64) { epochs = epochs.with(epoch, first) })
+	doubted := scan.Doubt != x.doubt
+	x.doubt = scan.Doubt
+	switch {
+	case scan.Next > x.next:
+		if err != nil && !errors.Is(err, recordbatch.ErrPartial) {
+			r.warn("damaged batch, fetching it again", "", "partition", x.partition().String(), "error", err)
+		}
+		r.advance(x, scan.Next, epochs)
+		return part{run: x, next: x.next, batches: p.RecordBatches[:whole], aborted: p.AbortedTransactions}, true
+	case doubted:
+	case errors.Is(err, recordbatch.ErrPartial) && !alone:
+		// Other partitions took the room. This one now comes before them.
+	case err != nil:
+		r.fetchAgain(x, fmt.Errorf("%w: %w", errDamaged, err))
+	default:
+		r.fetchAgain(x, errors.New("the broker answers with earlier records only"))
 	}
-	switch from, end := first[key].position, last[key].position; {
-	case x.next < from:
-		return r.gapAt(x, from, sdk.GapOutOfRange, "retention or a deletion has removed the records before")
-	case x.next > end:
-		return r.gapAt(x, end, sdk.GapOutOfRange, "the log ends before it")
-	}
-	r.table.retryLater(x, fetchBackoff) // a leader that is not up to date
-	r.wantMetadata()
 	return part{}, false
 }
 
-// gapAt ends fetching for the run; the sender reports the gap behind what was
-// fetched before.
-func (r *reader) gapAt(x *run, available int64, cause sdk.GapCause, reason string) (part, bool) {
-	if !r.table.stop(x) {
-		return part{}, false
-	}
-	return part{run: x, next: x.next, gap: &sdk.Gap{
-		Stream: x.stream, Run: x.id, Wanted: x.next, Available: available, Cause: cause, Reason: reason,
-	}}, true
+// advance moves a run on, which ends whatever it has waited for.
+func (r *reader) advance(x *run, next int64, epochs history) {
+	r.table.progress(x, next, epochs)
+	r.waits.end(x.subject(waitFetch), x.subject(waitTail), x.subject(waitTransaction))
 }

@@ -106,10 +106,7 @@ func (s *sender) part(ctx context.Context, p *part) error {
 	}
 	in := p.batches
 	for len(in) > 0 {
-		b, rest, err := recordbatch.Read(in)
-		if errors.Is(err, recordbatch.ErrPartial) {
-			return nil // the next fetch has it whole
-		}
+		b, rest, err := recordbatch.Split(in)
 		if err != nil {
 			return unreadable(p.run, err)
 		}

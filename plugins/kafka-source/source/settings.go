@@ -8,16 +8,22 @@ import (
 	"strings"
 	"time"
 
+	"github.com/twg-io/twg/plugins/kafka-source/login"
 	"github.com/twg-io/twg/sdk"
 )
 
 // Settings are the plugin's settings in a pipeline file.
 type Settings struct {
 	Brokers  []string `twg:"brokers,required" validate:"min=1" doc:"host:port of one or more brokers; the others are learnt from them"`
-	Topics   []string `twg:"topics,required" validate:"min=1" doc:"names of the topics to read"`
+	Topics   []string `twg:"topics" validate:"min=1" doc:"names of the topics to read"`
 	Group    string   `twg:"group" validate:"min=1" doc:"consumer group; it holds the committed positions and shares out the partitions"`
-	Start    string   `twg:"start" default:"earliest" validate:"oneof=earliest|latest" doc:"where a partition begins that nobody has a position for; a partition that is added later always begins at its first record"`
+	Start    string   `twg:"start" default:"earliest" doc:"where a partition begins that nobody has a position for: earliest, latest, or a time like 2026-03-01T08:00:00Z; a partition that is added later always begins at its first record"`
 	ClientID string   `twg:"client_id" default:"twg" doc:"name under which brokers log and meter this client"`
+
+	TopicPattern string   `twg:"topic_pattern" doc:"instead of topics: a regular expression for whole topic names; new topics that match are picked up"`
+	InstanceID   string   `twg:"instance_id" doc:"static membership: a name of this host in the group that stays over restarts, so that it gets its partitions back at once"`
+	Rack         string   `twg:"rack" doc:"where this host runs; brokers with a rack-aware replica selector then serve it from a replica there"`
+	AdoptOffsets []string `twg:"adopt_offsets" doc:"after a move to another cluster: ids of the old topics whose copied offsets are to be continued, or [\"any\"]"`
 
 	Partitions []string `twg:"partitions" validate:"min=1" doc:"instead of group: the partitions of each topic to read, like [\"0-3\", \"7\"] or [\"all\"]; the sink keeps the positions"`
 
@@ -29,37 +35,25 @@ type Settings struct {
 	Heartbeat        time.Duration `twg:"heartbeat_interval" default:"3s" validate:"min=100ms" doc:"how often a member tells the group that it lives; below a third of session_timeout"`
 	RebalanceTimeout time.Duration `twg:"rebalance_timeout" default:"1m" validate:"min=1s" doc:"how long members may take to give up partitions and join again"`
 	RevokeTimeout    time.Duration `twg:"revoke_timeout" default:"30s" validate:"min=100ms" doc:"how long what is in flight may take to become durable and committed when a partition is revoked; below rebalance_timeout"`
-	MetadataMaxAge   time.Duration `twg:"metadata_max_age" default:"30s" validate:"min=100ms" doc:"how long it may take to notice a new partition or a topic that was created anew"`
+	MetadataMaxAge   time.Duration `twg:"metadata_max_age" default:"30s" validate:"min=100ms" doc:"how long it may take to notice a new partition, a new topic or one that was created anew"`
 	StartupTimeout   time.Duration `twg:"startup_timeout" default:"30s" validate:"min=100ms" doc:"how long to try to reach a broker after the start before giving up"`
+	RetryTimeout     time.Duration `twg:"retry_timeout" default:"5m" validate:"min=100ms" doc:"how long a refusal that may pass, such as a missing permission, is retried before the pipeline halts"`
 
 	FetchMaxBytes     sdk.ByteSize  `twg:"fetch_max_bytes" default:"4MiB" validate:"min=64KiB,max=256MiB" doc:"most bytes (compressed) that one request asks a broker for; less if the host has less credit"`
 	PartitionMaxBytes sdk.ByteSize  `twg:"partition_max_bytes" default:"1MiB" validate:"min=16KiB,max=256MiB" doc:"most bytes (compressed) of one partition in one request; a larger batch comes alone"`
 	FetchMaxWait      time.Duration `twg:"fetch_max_wait" default:"250ms" validate:"min=10ms,max=30s" doc:"how long a broker holds a request when it has nothing new"`
 	MaxBatchBytes     sdk.ByteSize  `twg:"max_batch_bytes" default:"256MiB" validate:"min=1MiB,max=1GiB" doc:"most bytes that one producer batch may expand to; a larger one stops the pipeline"`
 
-	TLS  *TLS  `twg:"tls" doc:"encrypt connections to the brokers"`
-	SASL *SASL `twg:"sasl" doc:"authenticate with the brokers"`
-}
-
-// TLS says how connections are encrypted. An empty block uses the system's
-// certificate authorities.
-type TLS struct {
-	CA         string `twg:"ca" doc:"certificate authorities to trust, PEM; empty: the system's"`
-	Cert       string `twg:"cert" doc:"client certificate, PEM"`
-	Key        string `twg:"key,sensitive" doc:"key of the client certificate, PEM"`
-	ServerName string `twg:"server_name" doc:"name to expect in the broker's certificate; empty: the host that is dialled"`
-}
-
-// SASL says how to authenticate.
-type SASL struct {
-	Mechanism string `twg:"mechanism" default:"scram-sha-512" validate:"oneof=plain|scram-sha-256|scram-sha-512" doc:"plain sends the password as it is: use it with tls only"`
-	User      string `twg:"user,required" doc:"user name"`
-	Password  string `twg:"password,required,sensitive" doc:"password"`
+	TLS  *login.TLS  `twg:"tls" doc:"encrypt connections to the brokers"`
+	SASL *login.SASL `twg:"sasl" doc:"authenticate with the brokers"`
 }
 
 // shares names what the group shares out among its members.
 func (s *Settings) shares() []string {
 	brokers := strings.Join(slices.Sorted(slices.Values(s.Brokers)), ",")
+	if s.TopicPattern != "" {
+		return []string{fmt.Sprintf("topics that match %q as group %q at %s", s.TopicPattern, s.Group, brokers)}
+	}
 	out := make([]string, len(s.Topics))
 	for i, t := range s.Topics {
 		out[i] = fmt.Sprintf("topic %q as group %q at %s", t, s.Group, brokers)
@@ -88,22 +82,22 @@ func (s *Settings) check() sdk.Diagnostics {
 	if s.RevokeTimeout >= s.RebalanceTimeout {
 		d.Errorf("revoke_timeout", "No time left to rejoin the group", "Set revoke_timeout below rebalance_timeout: a member that gives up its partitions later than that is put out of the group.")
 	}
-	d = append(d, s.checkPosition()...)
-	d = append(d, s.checkBalancers()...)
-	return append(d, s.checkSecurity()...)
+	return slices.Concat(d, s.checkPattern(), s.checkPosition(), s.checkStart(), s.checkBalancers(), s.checkInstance(), s.checkAdoption(), s.checkSecurity())
 }
 
-func (s *Settings) checkSecurity() sdk.Diagnostics {
-	var d sdk.Diagnostics
+func (s *Settings) checkSecurity() (d sdk.Diagnostics) {
 	if s.TLS != nil {
-		if _, err := s.TLS.config(); err != nil {
-			d = append(d, diagnose([]string{"tls"}, "Unusable TLS settings", err.Error()))
-		}
+		d = s.TLS.Check()
 	}
-	if s.SASL != nil && s.SASL.Mechanism == "plain" && s.TLS == nil {
-		x := diagnose([]string{"sasl", "mechanism"}, "Password sent in the clear", "Without a tls block, plain shows the password to whoever sees the connection. Add tls, or use scram-sha-512.")
-		x.Severity = sdk.SeverityWarning
-		d = append(d, x)
+	if s.SASL != nil {
+		d = append(d, s.SASL.Check(s.TLS != nil)...)
+	}
+	return d
+}
+
+func (s *Settings) checkInstance() (d sdk.Diagnostics) {
+	if s.InstanceID != "" && badTopic(s.InstanceID, nil) != "" { // brokers have one rule for both
+		d.Errorf("instance_id", "Not an instance id", "An instance id has up to 249 letters, digits, dots, underscores and hyphens.")
 	}
 	return d
 }
@@ -131,7 +125,7 @@ func badTopic(t string, seen map[string]bool) string {
 	case t == "" || t == "." || t == ".." || len(t) > maxTopicName:
 		return "A topic's name has 1 to 249 characters and is neither . nor .. ."
 	case strings.IndexFunc(t, func(c rune) bool { return !topicRune(c) }) >= 0:
-		return "A topic's name has only letters, digits, dot, underscore and hyphen."
+		return "A topic's name has only letters, digits, dot, underscore and hyphen. For a pattern, use topic_pattern."
 	}
 	return ""
 }

@@ -2,11 +2,11 @@ package source
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/twg-io/twg/plugins/kafka-source/login"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/plugintest"
 )
@@ -36,7 +36,24 @@ func TestDiagnostics(t *testing.T) {
 		paths          string // of all diagnostics
 		warning        bool
 	}{
-		{"nothing", `{}`, "brokers topics", false},
+		{"nothing", `{}`, "brokers", false},
+		{"no topic", `{"brokers":["a:1"],"group":"g"}`, "topics", false},
+		{"topics and a pattern", fmt.Sprintf(goodSettings, `,"topic_pattern":"o.*"`), "topic_pattern", false},
+		{"a glob", `{"brokers":["a:1"],"group":"g","topic_pattern":"*.log"}`, "topic_pattern", false},
+		{"unbalanced pattern", `{"brokers":["a:1"],"group":"g","topic_pattern":"a)|(b"}`, "topic_pattern", false},
+		{"latest of a pattern", `{"brokers":["a:1"],"topic_pattern":"t.*","partitions":["0"],"start":"latest"}`, "start", false},
+		{"a time without zone", fmt.Sprintf(goodSettings, `,"start":"2026-03-01T08:00:00"`), "start", false},
+		{"a time before 1970", fmt.Sprintf(goodSettings, `,"start":"1969-12-31T23:59:59.999Z"`), "start", false},
+		{"a time to come", fmt.Sprintf(goodSettings, `,"start":"2999-01-01"`), "start", true},
+		{"instance", fmt.Sprintf(goodSettings, `,"instance_id":"host 1"`), "instance_id", false},
+		{"adoption", fmt.Sprintf(goodSettings, `,"adopt_offsets":["any","orders"]`), "adopt_offsets.1", false},
+		{"a key for a path", fmt.Sprintf(goodSettings, `,"tls":{"cert_file":"c","key_file":"-----BEGIN hush"}`), "tls", false},
+		{"no password", fmt.Sprintf(goodSettings, `,"sasl":{"user":"u"}`), "sasl.password", false},
+		{"no mechanism", fmt.Sprintf(goodSettings, `,"sasl":{"token_file":"f"}`), "sasl.token_file", false},
+		{"no token", fmt.Sprintf(goodSettings, `,"sasl":{"mechanism":"oauthbearer"}`), "sasl.token_url", false},
+		{"token endpoint", fmt.Sprintf(goodSettings, `,"tls":{},"sasl":{"mechanism":"oauthbearer","token_url":"https://u:hush@a/","client_id":"c","client_secret":"hush"}`), "sasl.token_url", false},
+		{"extension", fmt.Sprintf(goodSettings, `,"tls":{},"sasl":{"mechanism":"oauthbearer","token_file":"f","extensions":{"a":"\u0001"}}`), "sasl.extensions", false},
+		{"token in the clear", fmt.Sprintf(goodSettings, `,"sasl":{"mechanism":"oauthbearer","token_file":"f"}`), "sasl.mechanism", true},
 		{"no position", `{"brokers":["a:1"],"topics":["t"]}`, "group", false},
 		{"two positions", fmt.Sprintf(goodSettings, `,"partitions":["0"]`), "partitions", false},
 		{"balancers", fmt.Sprintf(goodSettings, `,"balancers":["range","eager","range"]`), "balancers.1", false},
@@ -54,7 +71,7 @@ func TestDiagnostics(t *testing.T) {
 		{"times", fmt.Sprintf(goodSettings, `,"session_timeout":"5s","heartbeat_interval":"3s","revoke_timeout":"1m"`), "heartbeat_interval revoke_timeout", false},
 		{"tls", fmt.Sprintf(goodSettings, `,"tls":{"ca":"nonsense"}`), "tls", false},
 		{"half a pair", fmt.Sprintf(goodSettings, `,"tls":{"cert":"c"}`), "tls", false},
-		{"sasl", fmt.Sprintf(goodSettings, `,"sasl":{"mechanism":"none","user":"u"}`), "sasl.mechanism sasl.password", false},
+		{"sasl", fmt.Sprintf(goodSettings, `,"sasl":{"mechanism":"none","user":"u"}`), "sasl.mechanism", false},
 		{"password in the clear", fmt.Sprintf(goodSettings, `,"sasl":{"mechanism":"plain","user":"u","password":"hush"}`), "sasl.mechanism", true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -84,11 +101,7 @@ func TestOpenWithoutConfigure(t *testing.T) {
 }
 
 func TestDocumented(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/plugins/kafka-source.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	plugintest.Documented(t, string(page), slices.Concat(New(nil).Describe().Schema, sdk.SchemaOf(TLS{}), sdk.SchemaOf(SASL{})))
+	plugintest.Documented(t, manualPage(t), slices.Concat(New(nil).Describe().Schema, sdk.SchemaOf(login.TLS{}), sdk.SchemaOf(login.SASL{})))
 }
 
 func TestMetadata(t *testing.T) {

@@ -17,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/twg-io/twg/plugins/kafka-source/login"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -66,7 +67,7 @@ func TestSASL(t *testing.T) {
 	for _, mechanism := range []string{"plain", "scram-sha-256", "scram-sha-512"} {
 		t.Run(mechanism, func(t *testing.T) {
 			set := b.settings("g-"+mechanism, "t")
-			set.SASL = &SASL{Mechanism: mechanism, User: "user", Password: "secret"}
+			set.SASL = &login.SASL{Mechanism: mechanism, User: "user", Password: "secret"}
 			h := newHost(t).open(set)
 			h.until("a run", func() bool { return len(h.runs) == 1 })
 		})
@@ -82,7 +83,7 @@ func TestWrongPassword(t *testing.T) {
 		t.Run(mechanism, func(t *testing.T) {
 			set := b.settings("g", "t")
 			set.StartupTimeout = 500 * time.Millisecond
-			set.SASL = &SASL{Mechanism: mechanism, User: "user", Password: "wrong-word"}
+			set.SASL = &login.SASL{Mechanism: mechanism, User: "user", Password: "wrong-word"}
 			h := newHost(t).open(set)
 			h.until("failure", func() bool { return len(h.failed) > 0 })
 			if err := h.failed[0].Error(); !strings.Contains(err, "sasl") || strings.Contains(err, "wrong-word") {
@@ -96,7 +97,7 @@ func TestWrongPassword(t *testing.T) {
 func TestRefusal(t *testing.T) {
 	r := &reader{set: &Settings{Brokers: []string{"b:1"}}}
 	for _, err := range []error{kerr.SaslAuthenticationFailed, kerr.UnsupportedSaslMechanism, kerr.ClusterAuthorizationFailed} {
-		if got := r.unreachable(err, false); sdk.KindOf(got) != sdk.KindFatal {
+		if got := r.unreachable(brokerErrors{err, err}, false); sdk.KindOf(got) != sdk.KindFatal {
 			t.Errorf("%v makes %v, want it fatal at once", err, got)
 		}
 	}
@@ -110,7 +111,7 @@ func TestTLS(t *testing.T) {
 	cert, ca := selfSigned(t)
 	b := newBrokerTLS(t, cert)
 	set := b.settings("g", "t")
-	set.TLS = &TLS{CA: ca}
+	set.TLS = &login.TLS{CA: ca}
 	h := newHost(t).open(set)
 	h.until("a run", func() bool { return len(h.runs) == 1 })
 }
@@ -127,13 +128,17 @@ func newBrokerTLS(t *testing.T, cert tls.Certificate) *broker {
 
 // selfSigned makes a certificate for 127.0.0.1 that is its own authority.
 func selfSigned(t *testing.T) (tls.Certificate, string) {
+	return selfSignedUntil(t, time.Now().Add(time.Hour))
+}
+
+func selfSignedUntil(t *testing.T, expires time.Time) (tls.Certificate, string) {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}
 	template := &x509.Certificate{
-		SerialNumber: big.NewInt(1), NotAfter: time.Now().Add(time.Hour), IsCA: true, BasicConstraintsValid: true,
+		SerialNumber: big.NewInt(1), NotAfter: expires, IsCA: true, BasicConstraintsValid: true,
 		KeyUsage: x509.KeyUsageDigitalSignature | x509.KeyUsageCertSign, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1), net.IPv6loopback},
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, &key.PublicKey, key)

@@ -1,9 +1,11 @@
 package source
 
 import (
+	"strconv"
 	"strings"
 	"time"
 
+	"github.com/twg-io/twg/plugins/kafka-source/recordbatch"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -13,6 +15,8 @@ type partition struct {
 	topic string
 	num   int32
 }
+
+func (p partition) String() string { return p.topic + "/" + strconv.Itoa(int(p.num)) }
 
 // stream is an assigned partition of one incarnation of its topic.
 type stream struct {
@@ -57,6 +61,12 @@ type run struct {
 	next   int64
 	epochs history
 	busy   bool
+	// The holder's too: where it is fetched from, what the last response has left
+	// in doubt, the leader epoch of the last request, and the newest one whose
+	// log is known to continue what was read.
+	route                    route
+	doubt                    recordbatch.Doubt
+	askedEpoch, checkedEpoch int32
 	// retryAt keeps the run from being fetched after an error.
 	retryAt time.Time
 	// halted: reported as a gap or ended; it is fetched no more.
@@ -75,6 +85,10 @@ type run struct {
 	sentEpochs history
 	cursor     *sdk.Cursor
 }
+
+func (x *run) partition() partition { return partition{x.stream.Topic, x.stream.Partition} }
+
+func (x *run) subject(kind string) subject { return subject{kind, x.partition()} }
 
 func comparePartitions(a, b partition) int {
 	if a.topic != b.topic {

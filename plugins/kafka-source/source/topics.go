@@ -17,7 +17,11 @@ func (r *reader) tellTopics(missing map[string]error) {
 	defer r.announcing.Unlock()
 	now, behind := r.cluster.current(), r.behind()
 	var list []sdk.Topic
-	for _, name := range r.set.Topics {
+	names := r.topicNames(now, missing)
+	if len(names) == 0 {
+		list = append(list, r.set.noMatch())
+	}
+	for _, name := range names {
 		info, there := now[name]
 		if !there {
 			list = append(list, absent(name, missing[name]))
@@ -30,7 +34,7 @@ func (r *reader) tellTopics(missing map[string]error) {
 		}
 	}
 	lacking := slices.ContainsFunc(list, func(t sdk.Topic) bool { return t.Presence != sdk.TopicThere })
-	for _, name := range r.set.Topics {
+	for _, name := range names {
 		if of := slices.DeleteFunc(slices.Clone(behind), func(x incarnated) bool { return x.topic != name }); len(of) > 0 {
 			list = append(list, r.elsewhereTopic(of))
 		}
@@ -44,7 +48,7 @@ func (r *reader) tellTopics(missing map[string]error) {
 func (r *reader) answered(err error) {
 	silent := make(map[string]string)
 	if err != nil {
-		for _, topic := range r.set.Topics {
+		for _, topic := range r.topicNames(r.cluster.current(), nil) {
 			silent[topic] = "the brokers " + strings.Join(r.set.Brokers, ", ") + " do not answer: " + err.Error()
 		}
 	}

@@ -2,13 +2,8 @@ package source
 
 import (
 	"context"
-	"errors"
-	"strings"
+	"slices"
 	"time"
-
-	"github.com/twmb/franz-go/pkg/kerr"
-
-	"github.com/twg-io/twg/sdk"
 )
 
 const (
@@ -51,80 +46,11 @@ func (r *reader) metadataAge() time.Duration {
 		l, ok := r.cluster.leader(x)
 		return !ok || l.broker < 0
 	}
-	if r.unread() || r.table.anyRun(leaderless) {
+	awaited := !r.set.storeManaged() && len(r.table.unannounced()) > 0
+	if awaited || r.unread() || r.table.anyRun(leaderless) {
 		return min(leaderEvery, r.set.MetadataMaxAge)
 	}
 	return r.set.MetadataMaxAge
-}
-
-// contactEvery is how long to wait between attempts to reach a broker.
-const contactEvery = time.Second
-
-// contactLeast is the least that the last attempt gets: without a moment to
-// fail in, it could not tell why it did.
-const contactLeast = 250 * time.Millisecond
-
-// contactWithin is how long to try to reach a broker: the host's bound and our
-// own setting both count.
-func (r *reader) contactWithin() time.Duration {
-	if bound := r.events.Limits().ConnectWithin; bound > 0 {
-		return min(bound, r.set.StartupTimeout)
-	}
-	return r.set.StartupTimeout
-}
-
-// firstContact tries to reach a broker for as long as it may. False: there is
-// nothing more to do.
-func (r *reader) firstContact(ctx context.Context) bool {
-	within := r.contactWithin()
-	deadline := time.Now().Add(within)
-	for ctx.Err() == nil {
-		attempt, cancel := context.WithTimeout(ctx, min(metadataAttempt, max(time.Until(deadline), contactLeast)))
-		err := r.cluster.reach(attempt)
-		cancel()
-		if err == nil {
-			return true
-		}
-		if ctx.Err() != nil {
-			return false
-		}
-		if failed := r.unreachable(err, time.Now().After(deadline)); failed != nil {
-			r.events.Fail(failed)
-			return false
-		}
-		r.warn("no broker answers, trying again", "", "brokers", strings.Join(r.set.Brokers, ","), "error", err)
-		pause(ctx, min(contactEvery, within/4, max(time.Until(deadline), 0)))
-	}
-	return false
-}
-
-// unreachable is what to fail with, or nil to try again.
-func (r *reader) unreachable(err error, late bool) error {
-	op := "reach brokers " + strings.Join(r.set.Brokers, ", ")
-	if why := refusal(err); why != "" {
-		return sdk.Errorf(sdk.KindFatal, op, "%s: %w", why, err)
-	}
-	if !late {
-		return nil
-	}
-	hint := ""
-	if r.set.SASL != nil {
-		hint = " (and sasl: a broker that refuses a password may just hang up)"
-	}
-	return sdk.Errorf(sdk.KindRetryable, op, "none answered within %s; check that they run and that the addresses are right%s: %w", r.contactWithin(), hint, err)
-}
-
-// refusal says what is wrong if trying again cannot help.
-func refusal(err error) string {
-	switch {
-	case errors.Is(err, kerr.SaslAuthenticationFailed):
-		return "the brokers refuse the user or the password; check sasl"
-	case errors.Is(err, kerr.UnsupportedSaslMechanism):
-		return "the brokers do not offer that mechanism; check sasl.mechanism"
-	case errors.Is(err, kerr.ClusterAuthorizationFailed):
-		return "the user may not use the cluster"
-	}
-	return ""
 }
 
 func (r *reader) fetchFromAll(ctx context.Context, fetching map[int32]bool) {
@@ -137,23 +63,29 @@ func (r *reader) fetchFromAll(ctx context.Context, fetching map[int32]bool) {
 }
 
 func (r *reader) refreshMetadata(ctx context.Context, known map[string]string) {
-	attempt, cancel := context.WithTimeout(ctx, metadataAttempt)
+	reading := attempt{subject: subject{kind: "metadata"}, op: r.reaching()}
+	asking, cancel := context.WithTimeout(ctx, metadataAttempt)
 	defer cancel()
-	missing, err := r.cluster.refresh(attempt)
+	missing, err := r.cluster.refresh(asking)
 	if err != nil {
 		if ctx.Err() == nil {
-			r.warn("no broker answers, trying again", "", "error", err)
+			r.retryOrHalt(reading, err)
 			r.answered(err)
 			r.wantMetadata()
 		}
 		return
 	}
+	r.waits.end(reading.subject)
 	if len(r.table.running()) == 0 { // else reportLag says it
 		r.answered(nil)
 	}
 	r.survey(missing)
 	r.logMissing(missing, known)
 	r.replaceTopics()
+	r.forgetDeleted(missing)
+	if slices.ContainsFunc(r.table.unannounced(), r.cluster.has) {
+		r.wantAnnouncement()
+	}
 	r.table.poke()
 }
 
@@ -182,33 +114,22 @@ func (r *reader) replaceTopics() {
 		if !ok || info.id == id {
 			continue
 		}
-		r.announcing.Lock()
-		r.recreated[topic] = true
-		runs := r.table.replace(topic, info.id)
-		r.announcing.Unlock()
-		r.log.Warn("the topic was deleted and created again: it is another stream now", "topic", topic)
-		if len(runs) > 0 {
-			r.events.Lost(runs)
+		recreated := id != [16]byte{} // else an upgrade of the brokers has given it an id
+		if recreated {
+			r.log.Warn("the topic was deleted and created again: it is another stream now", "topic", topic)
 		}
-		r.wantAnnouncement()
+		r.announceAnew(topic, info.id, recreated)
 	}
 }
 
-// watchGroup reports what keeps the membership from working. The client has
-// nothing to fetch: only errors come this way.
-func (r *reader) watchGroup(ctx context.Context) {
-	for ctx.Err() == nil {
-		for _, e := range r.client.PollFetches(ctx).Errors() {
-			switch {
-			case ctx.Err() != nil:
-				return
-			case errors.Is(e.Err, kerr.GroupAuthorizationFailed):
-				r.events.Fail(sdk.Errorf(sdk.KindFatal, "join group "+r.set.Group, "the user may not use it: allow READ on the group: %w", e.Err))
-			case errors.Is(e.Err, kerr.InconsistentGroupProtocol):
-				r.warn("the group has members that share out its partitions in another way, waiting until they are gone: stop them, or name another group", "", "group", r.set.Group, "ours", r.set.GroupProtocol, "error", e.Err)
-			default:
-				r.warn("group member", e.Topic, "topic", e.Topic, "partition", e.Partition, "error", e.Err)
-			}
-		}
+// announceAnew ends a topic's runs, unless they read the one with this id.
+func (r *reader) announceAnew(topic string, id [16]byte, recreated bool) {
+	r.announcing.Lock()
+	r.recreated[topic] = r.recreated[topic] || recreated
+	runs := r.table.replace(topic, id)
+	r.announcing.Unlock()
+	if len(runs) > 0 {
+		r.events.Lost(runs)
 	}
+	r.wantAnnouncement()
 }

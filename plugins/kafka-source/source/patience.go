@@ -1,0 +1,99 @@
+package source
+
+import (
+	"crypto/tls"
+	"errors"
+	"net"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"github.com/twg-io/twg/plugins/kafka-source/login"
+)
+
+// patience is how long an error is retried before the pipeline halts.
+type patience uint8
+
+const (
+	forever     patience = iota
+	forAWhile            // for retry_timeout
+	forFewTries          // fewTries times in a row
+	never
+)
+
+const fewTries = 5
+
+// rule says what to do about some errors, whichever request met them.
+type rule struct {
+	patience patience
+	errs     []error
+	advice   string
+}
+
+var (
+	errDamaged = errors.New("damaged batch")
+	errTLS     = errors.New("TLS handshake refused")
+)
+
+// rules is the one list of passing and lasting errors. The plugin's page has
+// the same table.
+var rules = []*rule{
+	{forever, []error{kerr.RebalanceInProgress, kerr.IllegalGeneration, kerr.UnknownMemberID, kerr.MemberIDRequired, kerr.StaleMemberEpoch, kerr.FencedMemberEpoch}, "the group is changing"},
+	{forever, []error{kerr.UnknownServerError, kerr.BrokerNotAvailable, kerr.FencedLeaderEpoch, kerr.RebootstrapRequired}, "if it lasts, see the broker's log"},
+	{forever, []error{kerr.OffsetOutOfRange}, "a gap is reported once the log's bounds confirm it"},
+	{forever, []error{kerr.InconsistentGroupProtocol}, "the group has members that share out its partitions in another way: stop them, or name another group"},
+	{forever, []error{kerr.GroupMaxSizeReached}, "the group is full: stop a member, or raise group.max.size"},
+	{forever, []error{kerr.UnreleasedInstanceID}, "a member with this instance_id is running, or its session has not ended yet"},
+	{forever, []error{login.ErrIssuerDown}, "check that sasl.token_url can be reached"},
+	{forAWhile, []error{kerr.TopicAuthorizationFailed}, "allow the user READ on the topic"},
+	{forAWhile, []error{kerr.GroupAuthorizationFailed}, "allow the user READ on the group"},
+	{forAWhile, []error{kerr.ClusterAuthorizationFailed}, "allow the user to use the cluster"},
+	{forAWhile, []error{kerr.SaslAuthenticationFailed}, "the broker refuses the credentials: check sasl"},
+	{forAWhile, []error{kerr.UnsupportedSaslMechanism, kerr.IllegalSaslState}, "the listener does not offer that login: check sasl.mechanism and the port"},
+	{forAWhile, []error{login.ErrCredentials}, "credentials are looked up again for each attempt"},
+	{forAWhile, []error{errTLS}, "check the certificates in tls, and the broker's"},
+	{forFewTries, []error{errDamaged, kerr.CorruptMessage}, "check the broker's log files and any proxy on the way, or move the position past it"},
+	{never, []error{kerr.InvalidSessionTimeout}, "set session_timeout between the brokers' group.min.session.timeout.ms and group.max.session.timeout.ms (6s and 30m by default)"},
+	{never, []error{kerr.InvalidGroupID}, "correct group"},
+	{never, []error{kerr.FencedInstanceID}, "another member has taken this instance_id: give each host its own"},
+	{never, []error{kerr.UnsupportedAssignor}, `add uniform to the brokers' group.consumer.assignors, or set group_protocol to "classic"`},
+	{never, []error{kerr.OffsetMetadataTooLarge}, "raise the brokers' offset.metadata.max.bytes"},
+}
+
+// The rules for what the list does not name.
+var (
+	// outage: no answer, or a code that the protocol calls retriable.
+	outage = &rule{patience: forever}
+	// unexpected: any other code.
+	unexpected = &rule{patience: forAWhile, advice: "see the broker's log"}
+)
+
+func ruleFor(err error) *rule {
+	if isTLSRefusal(err) {
+		err = errTLS
+	}
+	for _, r := range rules {
+		if slices.ContainsFunc(r.errs, func(e error) bool { return errors.Is(err, e) }) {
+			return r
+		}
+	}
+	if code, ok := errors.AsType[*kerr.Error](err); ok && !code.Retriable {
+		return unexpected
+	}
+	return outage
+}
+
+// isTLSRefusal reports whether either side has rejected the other's handshake.
+func isTLSRefusal(err error) bool {
+	_, ours := errors.AsType[*tls.CertificateVerificationError](err)
+	alert, ok := errors.AsType[*net.OpError](err)
+	return ours || ok && alert.Op == "remote error"
+}
+
+// hint is the advice as the end of a message.
+func (r *rule) hint() string {
+	if r.advice == "" {
+		return ""
+	}
+	return " (" + r.advice + ")"
+}

@@ -1,0 +1,50 @@
+package source
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/twg-io/twg/sdk"
+)
+
+// attempt is a request that is made again if it fails.
+type attempt struct {
+	subject
+	op string
+	// matters reports whether it is still needed; nil: always.
+	matters func() bool
+}
+
+// failed applies the rules to a failed attempt. It returns the error to halt
+// with, or nil to try again. Success is reported by waits.end.
+func (r *reader) failed(a attempt, err error) error {
+	rule := ruleFor(err)
+	w := wait{cause: rule, reason: fmt.Sprintf("%s: %v%s", a.op, err, rule.hint()), matters: a.matters}
+	if rule.patience == forAWhile {
+		w.limit = r.set.RetryTimeout
+		w.reason += fmt.Sprintf("; retrying for %s", w.limit)
+	}
+	lasted, times := r.waits.note(a.subject, w)
+	if after, over := rule.patience.exhausted(lasted, r.set.RetryTimeout, times); over {
+		return sdk.Errorf(sdk.KindFatal, a.op, "%w%s%s", err, rule.hint(), after)
+	}
+	r.warn("request failed, trying again", a.kind+rule.advice, "error", w.reason)
+	return nil
+}
+
+// retryOrHalt is failed for attempts that have no caller to answer to.
+func (r *reader) retryOrHalt(a attempt, err error) {
+	if fatal := r.failed(a, err); fatal != nil {
+		r.halting.Do(func() { r.events.Fail(fatal) })
+	}
+}
+
+func (p patience) exhausted(lasted, limit time.Duration, times int) (after string, over bool) {
+	switch p {
+	case forAWhile:
+		return fmt.Sprintf("; gave up after retry_timeout (%s)", limit), lasted >= limit
+	case forFewTries:
+		return fmt.Sprintf("; gave up after %d attempts", fewTries), times >= fewTries
+	}
+	return "", p == never
+}
