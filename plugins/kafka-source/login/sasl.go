@@ -15,8 +15,9 @@ import (
 // SASL says how to authenticate.
 type SASL struct {
 	Mechanism string `twg:"mechanism" default:"scram-sha-512" validate:"oneof=plain|scram-sha-256|scram-sha-512|oauthbearer|aws-msk-iam" doc:"scram-sha-512, scram-sha-256, or with tls plain, oauthbearer, aws-msk-iam"`
-	User      string `twg:"user" doc:"plain and scram: user name"`
-	Password  string `twg:"password,sensitive" doc:"plain and scram: password"`
+	// An empty user or password counts as given: env("NAME", "") passes validate.
+	User     *string `twg:"user" doc:"plain and scram: user name"`
+	Password *string `twg:"password,sensitive" doc:"plain and scram: password"`
 
 	TokenFile    string            `twg:"token_file" doc:"oauthbearer: a file that holds the token, read for each login"`
 	TokenURL     string            `twg:"token_url" doc:"oauthbearer, instead of token_file: the endpoint that issues tokens for client credentials"`
@@ -43,11 +44,11 @@ func (s *SASL) Login() sasl.Mechanism {
 	case mskIAM:
 		return s.iam(nil)
 	case "plain":
-		return plain.Auth{User: s.User, Pass: s.Password}.AsMechanism()
+		return plain.Auth{User: *s.User, Pass: *s.Password}.AsMechanism()
 	case "scram-sha-256":
-		return scram.Auth{User: s.User, Pass: s.Password}.AsSha256Mechanism()
+		return scram.Auth{User: *s.User, Pass: *s.Password}.AsSha256Mechanism()
 	}
-	return scram.Auth{User: s.User, Pass: s.Password}.AsSha512Mechanism()
+	return scram.Auth{User: *s.User, Pass: *s.Password}.AsSha512Mechanism()
 }
 
 // Check finds mistakes in the settings. It asks nobody and opens no file.
@@ -92,7 +93,7 @@ func (s *SASL) checkNames() sdk.Diagnostics {
 
 func (s *SASL) given() map[string]bool {
 	return map[string]bool{
-		"user": s.User != "", "password": s.Password != "",
+		"user": s.User != nil, "password": s.Password != nil,
 		"token_file": s.TokenFile != "", "token_url": s.TokenURL != "", "client_id": s.ClientID != "", "client_secret": s.ClientSecret != "",
 		"scopes": len(s.Scopes) > 0, "audience": s.Audience != "", "extensions": len(s.Extensions) > 0,
 		"profile": s.Profile != "", "role_arn": s.RoleARN != "",

@@ -207,11 +207,17 @@ func recreate(t *testing.T, b *broker, topic string) {
 	if _, err := b.admin.DeleteTopic(t.Context(), topic); err != nil {
 		t.Fatal(err)
 	}
+	var id [16]byte
 	b.poll("topic again", func() bool {
-		_, err := b.admin.CreateTopic(t.Context(), 1, 1, nil, topic)
+		created, err := b.admin.CreateTopic(t.Context(), 1, 1, nil, topic)
 		if err != nil && !errors.Is(err, kerr.TopicAlreadyExists) {
 			t.Fatal(err)
 		}
+		id = created.ID
 		return err == nil
+	})
+	b.poll("broker that knows the new topic", func() bool {
+		resp, err := metadataRequest([]string{topic}).RequestWith(t.Context(), b.client)
+		return err == nil && resp.Topics[0].TopicID == id
 	})
 }

@@ -66,7 +66,7 @@ func TestOneBrokerRefusesWhileAnotherRestarts(t *testing.T) {
 				return resp, nil, true
 			})
 			set := refusing.settings("g", "t")
-			set.StartupTimeout, set.SASL = time.Hour, &login.SASL{Mechanism: "plain", User: "user", Password: "secret"}
+			set.StartupTimeout, set.SASL = time.Hour, &login.SASL{Mechanism: "plain", User: new("user"), Password: new("secret")}
 			_ = newHost(t).open(set).untilFailure(sdk.KindFatal, code.Message, "sasl")
 
 			restarting := newDoor(t)

@@ -3,6 +3,7 @@ package source
 import (
 	"context"
 	"fmt"
+	"maps"
 	"time"
 
 	"github.com/twg-io/twg/sdk"
@@ -50,7 +51,9 @@ func (r *reader) measureLag(ctx context.Context) []sdk.Lag {
 		r.log.Debug("list offsets for lag", "error", err)
 		return nil
 	}
-	r.tellSilent(unanswered(answers))
+	unreadable := unanswered(answers)
+	maps.Copy(unreadable, r.refusedTopics())
+	r.tellSilent(unreadable)
 	now := time.Now().UnixMilli()
 	lags := make([]sdk.Lag, 0, len(running))
 	for _, s := range running {

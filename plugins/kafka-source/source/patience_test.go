@@ -145,7 +145,11 @@ func TestPermissionComesBack(t *testing.T) {
 			if w := h.untilWaiting("allow the user READ", "retrying for 1h"); w.Until.IsZero() {
 				t.Errorf("%v has no end", w)
 			}
+			if key == kmsg.Fetch { // otherwise the host has no stream, and is unready for that
+				h.untilPending(true)
+			}
 			fault.Remove()
+			h.untilPending(false)
 			h.untilRows(10)
 			h.untilCalm()
 		})

@@ -79,8 +79,9 @@ func TestRecreatedWithFewerPartitions(t *testing.T) {
 func survivesShrinking(t *testing.T, b *broker, set Settings) {
 	topic := set.Topics[0]
 	b.create(3, topic, nil)
-	h := newHost(t).open(set)
-	h.until("three runs", func() bool { return len(h.ends) == 3 })
+	h := newHost(t)
+	h.brokersGo = true
+	h.open(set).until("three runs", func() bool { return len(h.ends) == 3 })
 	recreate(t, b, topic)
 	b.produceAnew(topic, 5)
 	now := h.untilRows(5)[0].stream

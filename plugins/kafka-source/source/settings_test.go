@@ -49,6 +49,7 @@ func TestDiagnostics(t *testing.T) {
 		{"adoption", fmt.Sprintf(goodSettings, `,"adopt_offsets":["any","orders"]`), "adopt_offsets.1", false},
 		{"a key for a path", fmt.Sprintf(goodSettings, `,"tls":{"cert_file":"c","key_file":"-----BEGIN hush"}`), "tls", false},
 		{"no password", fmt.Sprintf(goodSettings, `,"sasl":{"user":"u"}`), "sasl.password", false},
+		{"an empty password", fmt.Sprintf(goodSettings, `,"sasl":{"user":"u","password":""}`), "", true},
 		{"no mechanism", fmt.Sprintf(goodSettings, `,"sasl":{"token_file":"f"}`), "sasl.token_file", false},
 		{"no token", fmt.Sprintf(goodSettings, `,"sasl":{"mechanism":"oauthbearer"}`), "sasl.token_url", false},
 		{"token endpoint", fmt.Sprintf(goodSettings, `,"tls":{},"sasl":{"mechanism":"oauthbearer","token_url":"https://u:hush@a/","client_id":"c","client_secret":"hush"}`), "sasl.token_url", false},

@@ -67,7 +67,7 @@ func TestSASL(t *testing.T) {
 	for _, mechanism := range []string{"plain", "scram-sha-256", "scram-sha-512"} {
 		t.Run(mechanism, func(t *testing.T) {
 			set := b.settings("g-"+mechanism, "t")
-			set.SASL = &login.SASL{Mechanism: mechanism, User: "user", Password: "secret"}
+			set.SASL = &login.SASL{Mechanism: mechanism, User: new("user"), Password: new("secret")}
 			h := newHost(t).open(set)
 			h.until("a run", func() bool { return len(h.runs) == 1 })
 		})
@@ -83,7 +83,7 @@ func TestWrongPassword(t *testing.T) {
 		t.Run(mechanism, func(t *testing.T) {
 			set := b.settings("g", "t")
 			set.StartupTimeout = 500 * time.Millisecond
-			set.SASL = &login.SASL{Mechanism: mechanism, User: "user", Password: "wrong-word"}
+			set.SASL = &login.SASL{Mechanism: mechanism, User: new("user"), Password: new("wrong-word")}
 			h := newHost(t).open(set)
 			h.until("failure", func() bool { return len(h.failed) > 0 })
 			if err := h.failed[0].Error(); !strings.Contains(err, "sasl") || strings.Contains(err, "wrong-word") {
