@@ -57,6 +57,7 @@ type reader struct {
 	announceWanted, metadataWanted, lagWanted, othersWanted chan struct{} // one slot each
 
 	cancel  context.CancelFunc
+	hangUp  context.CancelFunc // ends the client's requests
 	wg      sync.WaitGroup
 	closing sync.Once
 	halting sync.Once
@@ -76,20 +77,29 @@ func open(set *Settings, log *slog.Logger, ev sdk.Events, listener waitListener)
 		recreated:      make(map[string]bool),
 		cancel:         cancel,
 	}
-	client, err := kgo.NewClient(append(set.clientOptions(log, r.groupCallbacks(ctx)), kgo.WithHooks(clientHooks{r}))...)
+	connected, hangUp := context.WithCancel(context.Background())
+	r.hangUp = hangUp
+	client, err := kgo.NewClient(append(set.clientOptions(log, r.groupCallbacks(ctx)), kgo.WithHooks(clientHooks{r}), kgo.WithContext(connected))...)
 	if err != nil {
 		cancel()
+		hangUp()
 		return nil, sdk.Errorf(sdk.KindFatal, "make client", "%w", err)
 	}
 	r.client = client
 	r.cluster = &cluster{client: client, names: set.Topics, pattern: set.pattern()}
-	if set.storeManaged() {
+	r.begin(ctx, listener)
+	return r, nil
+}
+
+// begin starts the goroutines.
+func (r *reader) begin(ctx context.Context, listener waitListener) {
+	if r.set.storeManaged() {
 		r.assignNamed()
 	} else {
 		r.wg.Go(func() { r.watchGroup(ctx) })
 		r.wg.Go(func() { r.watchOthers(ctx) })
 		r.wg.Go(func() { r.explainAssignment(ctx) })
-		if set.InstanceID != "" {
+		if r.set.InstanceID != "" {
 			r.wg.Go(func() { r.reviewAssignment(ctx) })
 		}
 	}
@@ -98,7 +108,6 @@ func open(set *Settings, log *slog.Logger, ev sdk.Events, listener waitListener)
 	r.wg.Go(func() { r.watchMetadata(ctx) })
 	r.wg.Go(func() { r.reportLag(ctx) })
 	r.wg.Go(func() { r.newSender().run(ctx, r.chunks) })
-	return r, nil
 }
 
 func (r *reader) newSender() *sender {
@@ -167,6 +176,7 @@ func (r *reader) Close(ctx context.Context) error {
 		if err := r.client.LeaveGroupContext(leave); err != nil {
 			r.log.Debug("leave group", "group", r.set.Group, "error", err)
 		}
+		r.hangUp() // or Close would wait for a join, and so for a dead member
 		r.client.Close()
 	})
 	return nil
