@@ -125,7 +125,7 @@ func makePipelinePlan(p *checkedPipeline) (pipelinePlan, error) {
 		Name: p.Name, Role: string(p.Role), Gate: p.gate().Name, Granularity: p.Granularity.String(),
 		OnGap: string(p.OnGap), OnDiverge: string(p.OnDivergence), MaxAckDelay: p.MaxAckDelay.String(),
 		Memory: planMemory(p), Guarantee: guarantee(p), Costs: costs(p), OptOuts: optOuts(p),
-		outages: outages(p), notes: append(outageNotes(p), fileAgeNotes(p)...), rejoin: rejoinOf(p.source),
+		outages: outages(p), notes: outageNotes(p), rejoin: rejoinOf(p.source),
 	}
 	for topic, g := range p.Topics {
 		if out.Topics == nil {
