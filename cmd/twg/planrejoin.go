@@ -23,7 +23,7 @@ func rejoinOf(source *checkedPlugin) rejoin {
 	case id != "" && !brokersAssign(source):
 		return rejoin{"restart *", "With instance_id a restart gets its partitions back at once. Other hosts get them after " + timeout + "."}
 	case known && !brokersAssign(source):
-		why += " Set instance_id, and a restart gets them back at once."
+		why = "A dead member's session must time out. Set instance_id to avoid this wait."
 	}
 	return rejoin{"restart + " + timeout + " *", why}
 }
