@@ -7,12 +7,14 @@
 #   test/mutants.sh list     their names
 #   test/mutants.sh NAME...  these
 set -euo pipefail
+shopt -s inherit_errexit # a list that cannot be made must not pass for a short one
 cd "$(dirname "$0")/.."
 
 # harness lists the mutants that the fault harness finds, with its options.
 harness() {
-  local name
-  for name in $(go run ./test/faults -mutant list "${@:2}"); do echo "$1/$name"; done
+  local name names
+  names=$(go run ./test/faults -mutant list "${@:2}")
+  for name in $names; do echo "$1/$name"; done
 }
 
 list() {
@@ -24,8 +26,9 @@ list() {
 }
 
 chosen() {
-  local all commit n
-  mapfile -t all < <(list)
+  local names all commit n
+  names=$(list)
+  mapfile -t all <<<"$names"
   commit=$(git rev-parse --short=7 HEAD 2>/dev/null || echo 0)
   n=$((16#$commit % ${#all[@]}))
   echo "${all[$n]}"
