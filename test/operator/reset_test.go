@@ -77,3 +77,21 @@ func TestResetNamesWhatItLeavesOut(t *testing.T) {
 	w.catchUpCalmly()
 	w.want("a b c c")
 }
+
+func TestResetRepeatsARotatedFile(t *testing.T) {
+	w := newWorld(t, from(logFile, lake))
+	w.append("app.log", "a\nb\n")
+	w.catchUpCalmly()
+	w.sh("mv app.log app.log.1 && echo c >app.log && "+resetAll+" --delete --yes", 0, "repeats 4 positions", "deleted 2 rows")
+	w.catchUpCalmly()
+	w.want("a b c")
+}
+
+func TestResetLooksPastALineThatIsTooLong(t *testing.T) {
+	w := newWorld(t, from(logFile, lake))
+	w.source.add("a", strings.Repeat("x", 5<<20), "b")
+	w.sh(resetAll+" --start latest --yes", 0)
+	w.source.add("c")
+	w.catchUpCalmly()
+	w.want("c")
+}

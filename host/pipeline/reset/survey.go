@@ -23,6 +23,9 @@ const (
 	// quiet is how long a source must announce nothing more to count as done.
 	quiet     = time.Second
 	closeTime = 5 * time.Second
+	// maxRecordBytes lets a source find the end of a stream behind any record that
+	// twg skip can pass.
+	maxRecordBytes = 250 << 20
 )
 
 // Survey opens the source to learn about the wanted streams. It reads no record
@@ -30,6 +33,7 @@ const (
 func Survey(ctx context.Context, source sdk.Source, limits sdk.Limits, wanted func(sdk.Stream) bool) ([]Offer, error) {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
+	limits.MaxRecordBytes = max(limits.MaxRecordBytes, maxRecordBytes)
 	l := &listener{limits: limits, wanted: wanted, fail: fail, news: make(chan struct{}, 1), streams: map[sdk.Stream]sdk.Assignment{}}
 	reader, err := source.Open(ctx, l)
 	if err != nil {

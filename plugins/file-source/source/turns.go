@@ -35,8 +35,15 @@ func turnOf(f *file) *turn {
 	return &turn{
 		file: f, run: f.run, from: f.next, path: f.path, since: f.since, first: !f.caught,
 		name: f.name, pin: f.pin, witness: f.witness, modified: f.known.mtime,
-		last: f.last, gone: f.gone || f.ifBegun && f.next == 0, final: f.final, cut: f.cut, done: make(chan struct{}),
+		last: f.last, gone: f.gone || f.passedOver(), final: f.final, cut: f.cut, done: make(chan struct{}),
 	}
+}
+
+// passedOver is true of a file that is read only if the sink has begun it, and the
+// sink has not. A rotated file under a new name was begun anew, as by twg reset.
+func (f *file) passedOver() bool {
+	begunAnew := f.last && f.name != f.stream
+	return f.ifBegun && f.next == 0 && !begunAnew
 }
 
 // take waits for a file that has something to read, and gives it to the
