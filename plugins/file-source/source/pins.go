@@ -2,6 +2,7 @@ package source
 
 import (
 	"os"
+	"slices"
 	"syscall"
 )
 
@@ -64,6 +65,11 @@ func (k *pins) unpin(p *place) {
 func (k *pins) depart(p *place) {
 	delete(k.inPlace, p)
 	k.departed = append(k.departed, p)
+}
+
+// follows reports whether a file is among the departed ones.
+func (k *pins) follows(f seen) bool {
+	return slices.ContainsFunc(k.departed, func(p *place) bool { return p.seen.device == f.device && p.seen.inode == f.inode })
 }
 
 func (k *pins) close() {

@@ -69,12 +69,17 @@ func behindLink(path string) string {
 const recentRotations = 3
 
 // resumeRotated takes up the files that were renamed while twg was not running,
-// or before their last lines were durable.
+// or before their last lines were durable. It does so for each new name, since a log
+// may be created again only long after its rotation.
 func (s *scanner) resumeRotated() {
 	dirs := listings{}
-	for name := range s.places {
+	for name, p := range s.places {
+		if p.resumed {
+			continue
+		}
+		p.resumed = true
 		for _, old := range s.rotationsOf(s.root.join(name), dirs, recentRotations) {
-			if !content.Compressed(old.path) {
+			if !content.Compressed(old.path) && !s.pins.follows(old.seen) {
 				s.resume(name, old)
 			}
 		}

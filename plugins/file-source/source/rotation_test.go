@@ -127,6 +127,20 @@ func TestRotatedWhileNotRunning(t *testing.T) {
 	}
 }
 
+func TestRotatedWhileNotRunningAndCreatedLater(t *testing.T) {
+	scene(t, "nocreate", func(t *testing.T, h *host, dir string) {
+		path := put(t, dir, "a.log", "one\n")
+		h.open(dir, logs).has("one")
+		h.close()
+		add(t, path, "last\n")
+		move(t, dir, "a.log", "a.log.1")
+		h.open(dir, logs)
+		elapse(time.Second)
+		put(t, dir, "a.log", "new\n")
+		h.has("one", "last", "new")
+	})
+}
+
 func TestCutBeginsANewStream(t *testing.T) {
 	const old = "banner\nconfig\n"
 	for name, c := range map[string]struct{ text, when string }{

@@ -49,6 +49,8 @@ type place struct {
 	pin    *os.File   // nil: the file is not kept open
 	cut    sdk.Stream // of the content that was seen to be cut here
 	warned bool       // that the pattern matches its rotations
+	// resumed: the rotations of this name were looked for.
+	resumed bool
 }
 
 // scan looks for files until ctx ends; once, if what is added does not count.
@@ -122,10 +124,8 @@ func (s *scanner) once(ctx context.Context) error {
 	if s.unfinished {
 		return nil
 	}
-	if !s.settled {
-		s.settled = true
-		s.resumeRotated()
-	}
+	s.settled = true
+	s.resumeRotated()
 	if err := s.explainNothing(); err != nil {
 		return err
 	}

@@ -42,7 +42,7 @@ func (s *scanner) placeOf(name string, now seen) *place {
 	if old != nil {
 		s.vacate(old)
 	}
-	s.places[name] = &place{name: name, warned: old != nil && old.warned}
+	s.places[name] = &place{name: name, warned: old != nil && old.warned, resumed: old != nil && old.resumed}
 	return s.places[name]
 }
 
