@@ -38,7 +38,8 @@ type Scope uint8
 const (
 	// ScopeRecord: one record.
 	ScopeRecord Scope = iota + 1
-	// ScopeSpan: one span.
+	// ScopeSpan: one span. If a retryable error of this scope ends a session,
+	// the host opens the next one in the same process.
 	ScopeSpan
 	// ScopeRun: one run of a stream.
 	ScopeRun

@@ -54,3 +54,10 @@ func DoneWaiting(key string) {
 		slog.Debug("twg.done_waiting", "key", key)
 	}
 }
+
+// IsWaiting reports whether this process has a wait that has not ended.
+func IsWaiting() bool {
+	waits.Lock()
+	defer waits.Unlock()
+	return len(waits.keys) > 0
+}

@@ -26,8 +26,17 @@ func (p supervised) Configure(sdk.Settings) (sdk.Capabilities, sdk.Diagnostics) 
 // it: the next session gets a fresh one, whatever state this one is in.
 func (p supervised) failed(proc *Process, err error) error {
 	err = proc.explain(err)
-	proc.retire(err)
+	if !onlySpansFailed(err) {
+		proc.retire(err)
+	}
 	return err
+}
+
+// onlySpansFailed is the exception: by this a plugin vouches for its process,
+// which can then remember how long the trouble has lasted.
+func onlySpansFailed(err error) bool {
+	e, ok := errors.AsType[*sdk.Error](err)
+	return ok && e.Kind == sdk.KindRetryable && e.Scope == sdk.ScopeSpan
 }
 
 // broke is failed for a session that ended without the host's doing.

@@ -103,6 +103,9 @@ func (s *session) close(ctx context.Context, stop func(deadlineMS int64) any) er
 	s.quiet()
 	if ctx.Err() != nil {
 		s.abandon(errClosed)
+		if e, ok := errors.AsType[*sdk.Error](s.cause()); ok && e.Scope == sdk.ScopeSpan {
+			return e // the plugin had ended the session itself, and is sound
+		}
 		return context.Cause(ctx)
 	}
 	if err := s.out.send(stop(untilMS(ctx))); err != nil {

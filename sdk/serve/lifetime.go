@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"google.golang.org/grpc/stats"
+
+	"github.com/twg-io/twg/sdk"
 )
 
 // How long a process waits before it takes its host for gone. It inherits no
@@ -94,6 +96,9 @@ func (l *lifetime) after(d time.Duration, reason string) {
 	var t *time.Timer
 	t = time.AfterFunc(d, func() {
 		l.mu.Lock()
+		if l.timer == t && reason == idle && sdk.IsWaiting() {
+			l.rearm() // the host pauses before its next attempt
+		}
 		due := l.timer == t && !l.left
 		l.left = l.left || due
 		l.mu.Unlock()

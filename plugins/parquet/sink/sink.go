@@ -5,6 +5,7 @@ package sink
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"sync"
@@ -88,7 +89,7 @@ func (s *Sink) settings() Settings {
 // whoever needs that file.
 func warnOfOldFiles(ctx context.Context, l *dirlog.Log) {
 	if needed, _ := repair.Needed(ctx, l); needed {
-		slog.Warn("the directory has files of an earlier twg that Spark and some other readers cannot open; they can be repaired while this host runs",
+		slog.Warn("the directory has files of an earlier twg that Spark and some other readers cannot open or filter correctly; they can be repaired while this host runs",
 			"command", "twg lake repair "+l.Path())
 	}
 }
@@ -124,8 +125,22 @@ func (s *Sink) endSession(ctx context.Context) error {
 	w.abort()
 	select {
 	case <-w.done:
+		s.distrustLogOf(w)
 		return nil
 	case <-ctx.Done():
 		return fmt.Errorf("end session %d: %w", w.ses.ID, ctx.Err())
+	}
+}
+
+// distrustLogOf has the log opened again after a session that failed: the
+// directory may have been removed or mounted anew.
+func (s *Sink) distrustLogOf(w *writer) {
+	w.mu.Lock()
+	failed := !errors.Is(w.err, errAborted)
+	w.mu.Unlock()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if failed && s.log == w.log {
+		s.log = nil
 	}
 }

@@ -97,7 +97,7 @@ func TestEveryErrorCode(t *testing.T) {
 func TestPatienceBeginsAnew(t *testing.T) {
 	for name, between := range map[string]func(*testing.T, *disk.Mem, *Sink){
 		"after a success":     func(t *testing.T, m *disk.Mem, s *Sink) { m.Fail = nil; tryToWrite(t, s) },
-		"after other trouble": func(t *testing.T, m *disk.Mem, s *Sink) { failing(m, "create", syscall.ENOSPC); tryToWrite(t, s) },
+		"after other trouble": func(t *testing.T, m *disk.Mem, s *Sink) { failing(m, "write", syscall.ENOSPC); tryToWrite(t, s) },
 		"after a long pause":  func(*testing.T, *disk.Mem, *Sink) { time.Sleep(time.Hour) },
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -105,7 +105,7 @@ func TestPatienceBeginsAnew(t *testing.T) {
 			s := newSink(t, m, `,"compression":"none"`)
 			tryToWrite(t, s)
 			for range 2 {
-				failing(m, "create", syscall.EACCES)
+				failing(m, "write", syscall.EACCES)
 				if got := minutesUntilFatal(t, syscall.EACCES, func() error { return tryToWrite(t, s) }); got != 5 {
 					t.Errorf("%s: tried for %d minutes", name, got)
 				}

@@ -92,5 +92,6 @@ func (e *episode) verdict(activity string, err error) error {
 		wait.Until = e.since.Add(r.patience)
 	}
 	sdk.Waiting(wait)
-	return fmt.Errorf("%w; %s", err, r.advice)
+	// With a wider scope the host would replace this process, and the clock with it.
+	return &sdk.Error{Kind: sdk.KindRetryable, Scope: sdk.ScopeSpan, Err: fmt.Errorf("%w; %s", err, r.advice)}
 }
