@@ -70,7 +70,7 @@ func TestWhatDoesNotWaitForTheFileAge(t *testing.T) {
 		}},
 		"a revoke": {act: func(*fakeSink) {
 			r := source.reader()
-			r.ev.Revoking(context.Background(), []uint64{r.runOf(part(0))}, time.Now().Add(time.Second))
+			_ = r.ev.Revoking(context.Background(), []uint64{r.runOf(part(0))}, time.Now().Add(time.Second))
 		}},
 		"a retry": {within: 12 * time.Second, act: func(s *fakeSink) {
 			s.mu.Lock()

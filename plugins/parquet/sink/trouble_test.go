@@ -96,14 +96,14 @@ func TestEveryErrorCode(t *testing.T) {
 
 func TestPatienceBeginsAnew(t *testing.T) {
 	for name, between := range map[string]func(*testing.T, *disk.Mem, *Sink){
-		"after a success":     func(t *testing.T, m *disk.Mem, s *Sink) { m.Fail = nil; tryToWrite(t, s) },
-		"after other trouble": func(t *testing.T, m *disk.Mem, s *Sink) { failing(m, "write", syscall.ENOSPC); tryToWrite(t, s) },
+		"after a success":     func(t *testing.T, m *disk.Mem, s *Sink) { m.Fail = nil; _ = tryToWrite(t, s) },
+		"after other trouble": func(t *testing.T, m *disk.Mem, s *Sink) { failing(m, "write", syscall.ENOSPC); _ = tryToWrite(t, s) },
 		"after a long pause":  func(*testing.T, *disk.Mem, *Sink) { time.Sleep(time.Hour) },
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			m := disk.NewMem()
 			s := newSink(t, m, `,"compression":"none"`)
-			tryToWrite(t, s)
+			_ = tryToWrite(t, s)
 			for range 2 {
 				failing(m, "write", syscall.EACCES)
 				if got := minutesUntilFatal(t, syscall.EACCES, func() error { return tryToWrite(t, s) }); got != 5 {
