@@ -59,3 +59,21 @@ func TestProbeLeavesTheSpeakerAlone(t *testing.T) {
 		})
 	}
 }
+
+// A peer that has lost its count must not have its new records taken for repeats.
+func TestOtherRecordsUnderOldNumbersAreAGap(t *testing.T) {
+	for _, again := range []string{"x\n", "a\nx\nc\n"} {
+		address := freeAddress(t)
+		h := newHost(t).open(`"listen":%q,"resume":true`, address)
+		for _, records := range []string{"a\nb\n", again} {
+			c := dial(t, "tcp", address)
+			c.expect("RESUME s 0")
+			c.send("OK 0\n" + records)
+			h.await("a", "b")
+		}
+		h.until("gap", func() bool { return len(h.gaps) == 1 })
+		if g := h.gaps[0]; g.Wanted != 2 || g.Available != 0 {
+			t.Errorf("gap %+v", g)
+		}
+	}
+}

@@ -35,8 +35,14 @@ func (p *peer) resume(ctx context.Context, hangUp context.CancelFunc) error {
 	if a.acks {
 		p.wg.Go(func() { p.acknowledge(ctx, r, asked) })
 	}
-	return unlessOver(ctx, p.goOn(ctx, r, r.next-a.position))
+	err = p.goOn(ctx, r, r.next-a.position)
+	if errors.Is(err, errNoRepeat) {
+		return p.gap(whole, r, a.position)
+	}
+	return unlessOver(ctx, err)
 }
+
+var errNoRepeat = errors.New("other records came under these numbers before")
 
 // unlessOver: what ends a connection whose run has ended is no news.
 func unlessOver(ctx context.Context, err error) error {
@@ -96,6 +102,9 @@ func (p *peer) goOn(ctx context.Context, r *run, repeated int64) error {
 	for {
 		records, err := p.gather(ctx)
 		n := min(repeated, int64(len(records)))
+		if !r.received.match(records[:n], repeated) {
+			return errNoRepeat
+		}
 		records, repeated = records[n:], repeated-n
 		if len(records) > 0 {
 			switch err := p.deliverUnder(ctx, r, records); {
@@ -105,6 +114,7 @@ func (p *peer) goOn(ctx context.Context, r *run, repeated int64) error {
 				p.fail(err)
 				return nil
 			}
+			r.received.add(records, r.next-r.durableAt(p.reader.stream))
 		}
 		if err != nil {
 			return p.ended(err)

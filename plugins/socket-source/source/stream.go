@@ -27,7 +27,8 @@ type run struct {
 	ctx context.Context
 	end context.CancelFunc
 
-	durable int64 // guarded by the stream
+	received received // only the peer that speaks uses it
+	durable  int64    // guarded by the stream
 }
 
 func newStream(id sdk.Stream) *stream { return &stream{id: id, changed: make(chan struct{})} }
