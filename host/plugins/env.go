@@ -16,8 +16,10 @@ var forAll = []string{
 
 // forPlugin are the variables that every client of a service is expected to
 // read. They hold credentials, so only the plugin for that service gets them.
+// PGHOST, PGDATABASE and the like stay out: where records go is for the pipeline
+// file to say, not for the shell that twg was started from.
 var forPlugin = map[string][]string{
-	"postgres":     {"PG*"},
+	"postgres":     {"PGPASSWORD", "PGPASSFILE", "PGSERVICEFILE", "PGSSL*"},
 	"kafka-source": {"AWS_*"},
 }
 

@@ -7,7 +7,7 @@ import (
 )
 
 func TestCredentialsReachOnlyThePluginTheyAreFor(t *testing.T) {
-	all := strings.Fields("PGPASSWORD PGPASSFILE PGSERVICEFILE AWS_REGION AWS_SECRET_ACCESS_KEY NO_PROXY no_proxy HOMEWORK")
+	all := strings.Fields("PGHOST PGPORT PGDATABASE PGUSER PGSERVICE PGOPTIONS PGPASSWORD PGPASSFILE PGSERVICEFILE AWS_REGION AWS_SECRET_ACCESS_KEY NO_PROXY no_proxy HOMEWORK")
 	for _, name := range all {
 		t.Setenv(name, "x")
 	}

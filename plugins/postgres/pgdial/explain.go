@@ -31,9 +31,9 @@ func (d *Dialer) refusedParameter(err error) error {
 	case !ok:
 		return nil
 	case strings.HasPrefix(pg.Message, "unsupported startup parameter"):
-		return unfitf("the connection pooler refuses a parameter (%s); take it out of dsn or PGOPTIONS and use \"alter role ... set\" instead", d.dsn.withoutPassword(pg.Message))
+		return unfitf("the connection pooler refuses a parameter (%s); take it out of dsn and use \"alter role ... set\" instead", d.dsn.withoutPassword(pg.Message))
 	case pg.Code == "42704" || pg.Code == "42602": // undefined_object, invalid_name
-		return unfitf("the server refuses a parameter (%s); correct it in dsn or PGOPTIONS", d.dsn.withoutPassword(pg.Message))
+		return unfitf("the server refuses a parameter (%s); correct it in dsn", d.dsn.withoutPassword(pg.Message))
 	}
 	return nil
 }
