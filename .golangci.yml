@@ -46,6 +46,10 @@ linters:
       - linters: [errcheck]
         path: _test\.go$
         text: (Kill|Wait|Signal|Serve|Write|Send|Recv|Assigned|Revoking|Batch|Acquire)` is not checked
+      # Waiting for an end, whatever it is.
+      - linters: [errcheck]
+        path: _test\.go$
+        source: <-(h\.)?done
       - linters: [staticcheck]
         text: "SA1019: github.com/parquet-go/parquet-go.Writer" # its successor wants a Go type for the rows
 

@@ -75,9 +75,6 @@ func (j judgment) unless(doubt bool, why string) judgment {
 	return j
 }
 
-// pairOf runs one pair of a scenario; swap: in the other order.
-type pairOf func(ctx context.Context, c benchCase, swap bool) (sample, error)
-
 func (h *harness) measureScenario(ctx context.Context, c benchCase) (scenario, error) {
 	run, conclude := h.rawFirstPair, concludeRawFirst
 	switch c.scenario {

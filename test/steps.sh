@@ -32,8 +32,13 @@ finish() { while [ ${#running[@]} -gt 0 ]; do next; done; }
 
 # next waits until one step has ended.
 next() {
-  local pid code=0
-  wait -n -p pid "${!running[@]}" || code=$?
+  local pid= each code=0
+  # "wait -n" does not know a step that a signal ended while nobody waited.
+  until [ -n "$pid" ]; do
+    for each in "${!running[@]}"; do kill -0 "$each" 2>/dev/null || pid=$each; done
+    [ -n "$pid" ] || sleep 0.2
+  done
+  wait "$pid" || code=$?
   local name=${running[$pid]}
   unset "running[$pid]"
   printf '\n== %s: %s s (%s s so far)\n' "$name" "$((SECONDS - ${began[$pid]}))" "$SECONDS"

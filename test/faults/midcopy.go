@@ -122,7 +122,7 @@ func (k *killer) succeed(ctx context.Context, old *hostProcess) error {
 			return fmt.Errorf("%w: %s has not committed what it took over from %s, whose sink stands still in a COPY, within %s", errStalled, k.hosts.now().name, old.name, takeOverWithin)
 		}
 	}
-	k.tally.takeOvers = append(k.tally.takeOvers, time.Since(begun))
+	k.tally.tookOver(time.Since(begun))
 	open, _, err := k.database.transactions(ctx, old.name)
 	if err != nil {
 		return err
