@@ -129,3 +129,18 @@ func TestSkipKilledBetweenSavingAndPassing(t *testing.T) {
 		t.Errorf("saved %v", w.saved())
 	}
 }
+
+func TestCutRightAfterASkipIsNoticed(t *testing.T) {
+	t.Parallel()
+	for name, s := range map[string]setup{"postgres": from(logFile, table), "parquet": from(logFile, lake)} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, s)
+			w.append("app.log", "a\nb\nunread\n")
+			w.sh("twg skip --stream app.log/0 --position 2 --yes p.hcl", 0)
+			w.sh(": > app.log", 0)
+			w.append("app.log", "a\nc\nd\n")
+			w.sh(catchUp, 0)
+			w.want("a a c d")
+		})
+	}
+}

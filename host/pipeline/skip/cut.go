@@ -24,6 +24,7 @@ func (n *narrowed) lastBatch(b *sdk.Batch) (*sdk.Batch, error) {
 		return nil, err
 	}
 	n.found = recordAt(n.pipeline, b, i)
+	n.found.cursor = cursorAt(b, n.found.Next)
 	if n.past {
 		if err := n.found.save(n.req.Dir); err != nil {
 			return nil, err

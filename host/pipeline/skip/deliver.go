@@ -22,7 +22,8 @@ func deliverUpTo(ctx context.Context, cfg pipeline.Config, req Request, past boo
 	timer := time.AfterFunc(patience, func() { cancel(errImpatient) })
 	defer timer.Stop()
 	src := &narrowed{Source: cfg.Source, req: req, pipeline: cfg.Name, past: past, endless: cfg.SourceCaps.Origin == sdk.OriginResumable,
-		moved: func() { timer.Reset(patience) }, abort: cancel}
+		singly: cfg.SourceCaps.Position == sdk.PositionStore && cfg.SourceCaps.Origin == sdk.OriginReplayable,
+		moved:  func() { timer.Reset(patience) }, abort: cancel}
 	cfg.Source, cfg.Secondaries, cfg.Role, cfg.UntilCaughtUp = src, nil, pipeline.RoleIngest, true
 	p := pipeline.New(cfg)
 	if err := cmp.Or(p.Run(ctx), context.Cause(ctx)); err != nil {

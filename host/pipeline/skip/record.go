@@ -27,6 +27,9 @@ type Record struct {
 	Key           *text               `json:"key"`
 	Value         *text               `json:"value"`
 	Headers       []header            `json:"headers"`
+
+	// cursor is the source's token for Next, if it gave one. It is not in the file.
+	cursor []byte
 }
 
 type header struct {

@@ -60,12 +60,16 @@ func (s *store) checkHeld(ctx context.Context, r *Record) error {
 	return err
 }
 
-// send writes the record in a session of its own.
 func send(ctx context.Context, cfg pipeline.Config, r *Record, epoch sdk.Epoch) error {
 	b, err := r.batch(epoch)
 	if err != nil {
 		return err
 	}
+	return sendBatch(ctx, cfg, b)
+}
+
+// sendBatch writes b in a session of its own.
+func sendBatch(ctx context.Context, cfg pipeline.Config, b *sdk.Batch) error {
 	answer, answered := context.WithCancelCause(ctx)
 	defer answered(nil)
 	cfg.Limits.MaxRecordBytes = max(cfg.Limits.MaxRecordBytes, b.Frame.Len())

@@ -52,11 +52,11 @@ func Skip(ctx context.Context, cfg pipeline.Config, req Request) (path string, e
 	}
 	ctx, cancel := within(ctx, req.Patience)
 	defer cancel()
-	return r.path(req.Dir), store.pass(ctx, r, req.Dir)
+	return r.path(req.Dir), store.pass(ctx, cfg, r, req.Dir)
 }
 
 // pass saves the record and makes its positions void.
-func (s *store) pass(ctx context.Context, r *Record, dir string) error {
+func (s *store) pass(ctx context.Context, cfg pipeline.Config, r *Record, dir string) error {
 	epoch, err := s.acquire(ctx, r.Stream())
 	if err != nil {
 		return err
@@ -69,6 +69,9 @@ func (s *store) pass(ctx context.Context, r *Record, dir string) error {
 		return notNext(hole, r.Position)
 	}
 	if err := r.save(dir); err != nil {
+		return err
+	}
+	if err := storeCursor(ctx, cfg, r, epoch); err != nil {
 		return err
 	}
 	void := coverage.Void{Interval: set.Holes(r.positions())[0], Reason: coverage.Seek}

@@ -24,8 +24,10 @@ type narrowed struct {
 	// endless: a peer has yet to send the record again, so the stream's present end
 	// means nothing.
 	endless bool
-	moved   func()
-	abort   func(error)
+	// singly: a cursor comes with the end of a batch, so one has to end with the record.
+	singly bool
+	moved  func()
+	abort  func(error)
 
 	mu     sync.Mutex
 	stream *sdk.Stream
@@ -60,6 +62,9 @@ type events struct {
 func (e events) Limits() sdk.Limits {
 	l := e.n.req.narrow(e.Events.Limits())
 	l.MaxRecordBytes = max(l.MaxRecordBytes, maxRecordBytes)
+	if e.n.singly {
+		l.FrameRecords = 1
+	}
 	return l
 }
 
