@@ -41,7 +41,7 @@ func (s *scanner) explainNothing() error {
 		// A host ends when its streams have ended, so it gets one without records.
 		s.log.Info("there is nothing to read: the files that match are empty or left out", "files", s.count)
 		name := slices.Min(slices.Collect(maps.Keys(s.places)))
-		s.table.add(&file{stream: s.stream(strings.ToValidUTF8(name, "?"), "empty"), path: s.root.join(name), ifBegun: true})
+		s.table.add(&file{stream: s.stream(strings.ToValidUTF8(name, "?"), "empty"), path: s.root.join(name), placeholder: true})
 	}
 	return nil
 }

@@ -60,6 +60,7 @@ func (r *reader) Start(ctx context.Context, starts []sdk.Start) error {
 			return sdk.Errorf(sdk.KindFatal, "start "+s.Stream.String(), "%d is not a position", s.Position)
 		}
 	}
+	defer r.warnOfMissed()
 	return r.table.start(ctx, starts)
 }
 

@@ -78,24 +78,41 @@ func (s *scanner) resumeRotated() {
 			continue
 		}
 		p.resumed = true
-		for _, old := range s.rotationsOf(s.root.join(name), dirs, recentRotations) {
-			if !content.Compressed(old.path) && !s.pins.follows(old.seen) {
-				s.resume(name, old)
-			}
+		l := &lineage{name: name, live: p.file}
+		for _, old := range slices.Backward(s.rotationsOf(s.root.join(name), dirs, recentRotations)) {
+			l.past = append(l.past, ancestor{old, s.rotatedFile(l, old)})
+		}
+		if len(l.past) > 0 {
+			s.table.addLineage(l)
 		}
 	}
+	s.warnOfMissed()
 }
 
-func (s *scanner) resume(name string, old rotation) {
+// rotatedFile is nil for a rotation that cannot be resumed.
+func (s *scanner) rotatedFile(l *lineage, old rotation) *file {
+	id := s.stream(l.name, s.rotatedAs(l.name, old))
+	switch {
+	case s.pins.follows(old.seen), s.table.of(id) != nil:
+		return &file{stream: id, state: resting, begun: true} // stands for the one that is being read
+	case id.Incarnation == "":
+		return nil
+	}
+	return &file{stream: id, state: resting, as: l.name, path: old.path, seen: old.seen, known: old.seen, since: time.Now(), last: true, rotatedOf: l}
+}
+
+// rotatedAs is the incarnation that a rotation had under its old name; empty if unknown.
+func (s *scanner) rotatedAs(name string, old rotation) string {
+	if content.Compressed(old.path) {
+		return ""
+	}
 	in, err := content.Open(old.path, name)
 	if err != nil {
-		return // the settings do not ask for this file, so it is no bad one
+		return "" // the settings do not ask for this file, so it is no bad one
 	}
 	defer in.Close()
 	incarnation, _ := incarnationOf(in, s.layout.headLines(), true)
-	if id := s.stream(name, incarnation); incarnation != "" && s.table.of(id) == nil {
-		s.table.add(&file{stream: id, as: name, path: old.path, seen: old.seen, known: old.seen, since: time.Now(), last: true, ifBegun: true})
-	}
+	return incarnation
 }
 
 // warnOfRepeats says, once for each log, that the pattern matches its rotations.

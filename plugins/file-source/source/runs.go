@@ -54,6 +54,7 @@ func (t *table) begin(s sdk.Start) {
 		f.cut, f.witness = false, content.Witness{}
 	}
 	f.name = s.Name()
+	f.begun = f.begun || s.Position > 0 || f.name != f.stream
 	t.started(f)
 	t.behind++
 	t.offer(f)

@@ -58,7 +58,12 @@ func newPass(r *reader) *pass {
 func (p *pass) turn(ctx context.Context, tn *turn) (more bool, err error) {
 	p.out.begin(tn)
 	defer p.out.close()
-	if tn.gone {
+	over, err := p.table.passesOver(ctx, tn)
+	if err != nil {
+		return false, err
+	}
+	// twg skip asks for one file, so nothing is known of the older ones.
+	if tn.gone || over && p.limits.OnlyIncarnation == "" {
 		p.troubles.over(tn.file)
 		return false, p.end(ctx, tn)
 	}

@@ -39,8 +39,13 @@ type file struct {
 	pin *os.File
 	// final: it has left its name, and nobody writes to it any more.
 	final bool
-	// ifBegun: it is read only if the sink holds a part of it.
-	ifBegun bool
+	// rotatedOf is set if it was found under a rotated name: it is read only if it
+	// was begun or missed.
+	rotatedOf *lineage
+	// begun: at a start, the sink held a part of it or had it begin anew, as twg reset does.
+	begun bool
+	// placeholder: it stands for a file with nothing to read, and its stream ends at once.
+	placeholder bool
 
 	// name is what the sink calls the stream: another one after each cut.
 	name sdk.Stream
@@ -98,6 +103,8 @@ type table struct {
 	// lost are those that were renamed and not found there either: no place knows
 	// them.
 	lost []*file
+	// lineages are those that have yet to be checked for doubtful rotations.
+	lineages []*lineage
 	// looking: the first look at the directory is not over.
 	looking bool
 	// hadAll: the host has once had all that there was. named are the last lines
@@ -188,7 +195,7 @@ func (t *table) changedAt(f *file, path string, s seen) {
 	t.locked(func() {
 		f.path, f.seen, f.since = path, s, time.Now()
 		f.strayed, f.last, f.gone, f.ended, f.suspect = false, false, false, false, false
-		f.pin, f.final, f.ifBegun = nil, false, false
+		f.pin, f.final, f.rotatedOf = nil, false, nil
 		t.streams[f.stream] = f // it may have been forgotten just now
 		t.offer(f)
 	})

@@ -19,6 +19,8 @@ type turn struct {
 	since time.Time // the file's
 	// first: nothing of the run was looked at before.
 	first bool
+	// unbegunOf is set for a rotation of which the sink has nothing.
+	unbegunOf *lineage
 
 	// These are the file's, as the turn found them.
 	name                   sdk.Stream
@@ -35,15 +37,15 @@ func turnOf(f *file) *turn {
 	return &turn{
 		file: f, run: f.run, from: f.next, path: f.path, since: f.since, first: !f.caught,
 		name: f.name, pin: f.pin, witness: f.witness, modified: f.known.mtime,
-		last: f.last, gone: f.gone || f.passedOver(), final: f.final, cut: f.cut, done: make(chan struct{}),
+		last: f.last, gone: f.gone || f.placeholder, unbegunOf: f.unbegunOf(), final: f.final, cut: f.cut, done: make(chan struct{}),
 	}
 }
 
-// passedOver is true of a file that is read only if the sink has begun it, and the
-// sink has not. A rotated file under a new name was begun anew, as by twg reset.
-func (f *file) passedOver() bool {
-	begunAnew := f.last && f.name != f.stream
-	return f.ifBegun && f.next == 0 && !begunAnew
+func (f *file) unbegunOf() *lineage {
+	if f.begun {
+		return nil
+	}
+	return f.rotatedOf
 }
 
 // take waits for a file that has something to read, and gives it to the

@@ -1,0 +1,107 @@
+package source
+
+import (
+	"context"
+	"slices"
+	"strings"
+)
+
+// lineage is a log with its recent rotations. Where the host starts their streams
+// tells which of them came and went while twg was not running. The table guards
+// the files.
+type lineage struct {
+	name string
+	live *file      // nil: it has no first line yet
+	past []ancestor // oldest first
+}
+
+type ancestor struct {
+	rotation
+	file *file // nil: compressed or not readable
+}
+
+func (a ancestor) begun() bool { return a.file != nil && a.file.begun }
+
+// missed reports whether a was written after a rotation that the sink has begun,
+// and is no copy.
+func (l *lineage) missed(a ancestor) bool {
+	return a.file != nil && !l.mayBeCopy(a.file) &&
+		slices.ContainsFunc(l.past, func(o ancestor) bool { return o.begun() && o.mtime.Before(a.mtime) })
+}
+
+func (l *lineage) mayBeCopy(f *file) bool {
+	head := f.stream.Incarnation[strings.LastIndex(f.stream.Incarnation, "-")+1:]
+	return l.has(func(o *file) bool { return o != f && strings.HasSuffix(o.stream.Incarnation, head) })
+}
+
+func (l *lineage) has(such func(*file) bool) bool {
+	return l.live != nil && such(l.live) ||
+		slices.ContainsFunc(l.past, func(a ancestor) bool { return a.file != nil && such(a.file) })
+}
+
+// doubtful lists the rotations that are not read although the sink may lack them.
+func (l *lineage) doubtful() (paths []string) {
+	first := slices.IndexFunc(l.past, ancestor.begun)
+	if first < 0 && l.live != nil && l.live.begun {
+		return nil // they were named when the live file was new
+	}
+	for _, a := range l.past[first+1:] {
+		if a.size > 0 && !a.begun() && !l.missed(a) {
+			paths = append(paths, a.path)
+		}
+	}
+	return paths
+}
+
+// passesOver reports whether a turn's file is a rotation that is not to be read.
+// It waits for the starts of the older ones, which were announced before it.
+func (t *table) passesOver(ctx context.Context, tn *turn) (over bool, err error) {
+	l := tn.unbegunOf
+	if l == nil {
+		return false, nil
+	}
+	i := slices.IndexFunc(l.past, func(a ancestor) bool { return a.file == tn.file })
+	err = t.await(ctx, func() bool {
+		over = !l.missed(l.past[i])
+		return !l.has(func(f *file) bool { return f.fresh })
+	})
+	return over, err
+}
+
+// warnOfMissed names the doubtful rotations of each log whose streams have all started.
+func (r *reader) warnOfMissed() {
+	for name, paths := range r.table.takeDoubtful() {
+		r.log.Warn("rotated files are not read, and twg cannot tell whether the sink has their lines; "+
+			"if it lacks them, or those of older rotations, copy the files to new names that the pattern matches",
+			"file", name, "rotated", strings.Join(paths, ", "))
+	}
+}
+
+func (t *table) takeDoubtful() map[string][]string {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	found := map[string][]string{}
+	t.lineages = slices.DeleteFunc(t.lineages, func(l *lineage) bool {
+		if l.has(func(f *file) bool { return f.fresh || f.state == waiting || !t.wanted(f.stream) }) {
+			return false
+		}
+		if paths := l.doubtful(); len(paths) > 0 {
+			found[l.name] = paths
+		}
+		return true
+	})
+	return found
+}
+
+// addLineage has the rotations announced that the table does not know yet.
+func (t *table) addLineage(l *lineage) {
+	t.locked(func() {
+		t.lineages = append(t.lineages, l)
+		for _, a := range l.past {
+			if a.file != nil && a.file.rotatedOf == l && t.streams[a.file.stream] == nil {
+				t.streams[a.file.stream] = a.file
+				t.wait(a.file)
+			}
+		}
+	})
+}
