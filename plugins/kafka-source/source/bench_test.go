@@ -130,6 +130,7 @@ type benchHost struct {
 func (h *benchHost) Limits() sdk.Limits                            { return sdk.DefaultLimits }
 func (h *benchHost) WaitCredit(ctx context.Context) (int64, error) { return 32 << 20, ctx.Err() }
 func (h *benchHost) Lag([]sdk.Lag)                                 {}
+func (h *benchHost) Topics([]sdk.Topic)                            {}
 func (h *benchHost) Fail(err error)                                { panic(err) }
 
 func (h *benchHost) Assigned(_ context.Context, list []sdk.Assignment) error {
