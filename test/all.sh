@@ -1,10 +1,9 @@
 #!/usr/bin/env bash
 # What "make test" runs: everything that shows that twg works, on a machine
-# that has Go and nothing else. What it sets up lies in test/.cache. With names of
-# steps it runs only those: test/all.sh lint world
+# that has Go and nothing else. What it sets up lies in the test cache. With
+# names of steps it runs only those: test/all.sh lint world
 set -euo pipefail
 cd "$(dirname "$0")/.."
-export TWG_TEST_CACHE=$PWD/test/.cache
 . test/steps.sh
 only "$@"
 
@@ -27,7 +26,10 @@ fetch() { go run ./test/services/cmd fetch; }
 # The fuzz targets' seeds run with the tests. Packages that need a server start it, so
 # each package runs once. The linter has run vet.
 with_race=(./host/... ./sdk/... ./internal/wire/...)
-race() { go test -vet=off -race -timeout 20m "${with_race[@]}"; }
+# These only compute, or test the tests, and the detector makes them ten times slower.
+computing='^Test(WorldHasTeeth|WorldRepeats|NoLoadMakesASawtooth|TooDeep)$'
+race() { go test -vet=off -race -timeout 20m -skip "$computing" "${with_race[@]}"; }
+computing() { go test -vet=off -run "$computing" ./host/pipeline ./host/flow ./host/config; }
 others() {
   go test -vet=off -tags services -timeout 20m $(comm -23 <(go list ./... | sort) <(go list "${with_race[@]}" | sort))
 }
@@ -35,8 +37,8 @@ others() {
 packaging() { packaging/lint.sh; } # test/install, among the others, runs the archive
 alerts() { test/monitoring/check.sh; }
 quickstart() {
-  make run | tee "$TWG_TEST_CACHE/run.txt"
-  grep -qx 'delivered 1707 records' "$TWG_TEST_CACHE/run.txt"
+  make run | tee "$logs/run.txt"
+  grep -qx 'delivered 1707 records' "$logs/run.txt"
 }
 
 faults() { go run ./test/faults -dir "out/${FUNCNAME[1]}" -seed "${SEED:-7}" "$@"; }
@@ -45,7 +47,7 @@ kills_two_hosts() { faults -kills 10 -broker kafka -hosts 2; }
 kills_postgres() { faults -kills 5 -broker kafka -sink postgres -sleepers 4; }
 kills_raw_first() { faults -kills 10 -topology raw-first; }
 
-world() { go test ./host/pipeline -run 'World$' -steps 100000 -timeout 30m; }
+world() { go test -vet=off ./host/pipeline -run 'World$' -steps 100000 -timeout 30m; }
 mutants() { test/mutants.sh; }
 
 test/setup.sh
@@ -61,6 +63,7 @@ step alerts
 step packaging
 step quickstart
 step kills
+step computing
 step world
 step kills_two_hosts
 step mutants

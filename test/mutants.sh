@@ -39,7 +39,7 @@ chosen() {
 noticed() { # flaw, what the tests then say, which tests
   local tag=mutant_${1//-/_} word=$2 said
   shift 2
-  said=$(go test -tags "services,$tag" "$@" 2>&1 || true)
+  said=$(go test -vet=off -tags "services,$tag" "$@" 2>&1 || true)
   grep -qE "$word" <<<"$said" || { tail -n 20 <<<"$said"; echo "$tag was not noticed"; exit 1; }
   echo "$tag noticed: $word"
 }

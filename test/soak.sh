@@ -3,7 +3,6 @@
 # SEED= chooses other moments; with names of steps it runs only those.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-export TWG_TEST_CACHE=$PWD/test/.cache
 . test/steps.sh
 only "$@"
 

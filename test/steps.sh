@@ -7,9 +7,12 @@
 #   only NAME...    names the steps to run, if not all
 
 BESIDE=${BESIDE:-3}
-logs=${TWG_TEST_CACHE:?}/log
+export TWG_TEST_CACHE=${TWG_TEST_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/twg-test}
+logs=$PWD/test/.cache/log
 declare -A running=() began=() wanted=()
-mkdir -p "$logs"
+mkdir -p "$logs" "$TWG_TEST_CACHE"
+# All clones share the cache, and those that are gone leave their programs behind.
+find "$TWG_TEST_CACHE" -maxdepth 1 -name 'programs-*' -mtime +7 -exec rm -rf {} +
 
 only() {
   local name

@@ -3,7 +3,7 @@
 # are rules, fire when their test wants it and only then, and the dashboard's
 # queries can be asked.
 # promtool is taken from the path or, on Debian and its like, out of the package
-# prometheus, which is unpacked under test/.cache and not installed.
+# prometheus, which is unpacked in the test cache and not installed.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 cache=${TWG_TEST_CACHE:-$PWD/test/.cache}/promtool

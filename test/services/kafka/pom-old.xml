@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- An older broker for tests, with ZooKeeper. Copied once into test/.cache. -->
+<!-- An older broker for tests, with ZooKeeper. Copied once into the test cache. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.twg</groupId>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- What a Kafka broker for tests consists of. Copied once into test/.cache. -->
+<!-- What a Kafka broker for tests consists of. Copied once into the test cache. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.twg</groupId>
