@@ -2,10 +2,13 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+
+	"github.com/twg-io/twg/test/programs"
 )
 
 // build is twg as one tree of sources makes it. It has a directory of its own,
@@ -42,22 +45,33 @@ func (o options) unguarded() build {
 
 func (b build) bin() string { return filepath.Join(b.out, "bin") }
 
-// compile makes the programs.
-func (b build) compile(ctx context.Context, profile bool, programs ...program) error {
-	flags := []string{"-tags", b.tags}
-	if profile {
-		var packages []string
-		for _, p := range programs {
-			packages = append(packages, filepath.Join(b.sources, p.pkg))
-		}
-		overlaid, err := overlay(b.out, packages)
-		if err != nil {
-			return err
-		}
-		flags = append(flags, overlaid...)
+// compile makes the programs, or takes them from the test cache.
+func (b build) compile(ctx context.Context, profile bool, wanted ...program) error {
+	root, err := filepath.Abs(b.sources)
+	if err = errors.Join(err, os.RemoveAll(b.bin()), os.MkdirAll(b.bin(), 0o755)); err != nil {
+		return err
 	}
-	for _, p := range programs {
-		if err := b.compileOne(ctx, flags, p); err != nil {
+	if profile {
+		return b.compileProfiled(ctx, wanted)
+	}
+	var packages []string
+	for _, p := range wanted {
+		packages = append(packages, p.pkg)
+	}
+	return programs.Build{Root: root, Tags: b.tags}.Into(ctx, b.bin(), packages...)
+}
+
+func (b build) compileProfiled(ctx context.Context, wanted []program) error {
+	var dirs []string
+	for _, p := range wanted {
+		dirs = append(dirs, filepath.Join(b.sources, p.pkg))
+	}
+	flags, err := overlay(b.out, dirs)
+	if err != nil {
+		return err
+	}
+	for _, p := range wanted {
+		if err := b.compileOne(ctx, append(flags, "-tags", b.tags), p); err != nil {
 			return fmt.Errorf("build %s for %s: %w", p.pkg, b.name, err)
 		}
 	}

@@ -5,15 +5,14 @@ import (
 	"testing"
 )
 
-// A commit against the tree that has it: two builds, the real processes, side by
+// The first release against this tree: two builds, the real processes, side by
 // side, and the base with itself. The figures mean nothing.
 func TestCompareRuns(t *testing.T) { compareShortly(t, "kafka-parquet") }
 
 func compareShortly(t *testing.T, only ...string) {
 	t.Helper()
 	t.Chdir("..")
-	t.Setenv("TWG_TEST_CACHE", t.TempDir())
-	o := options{Records: 2001, Runs: 2, RowsPerFile: 500, base: "HEAD", only: only, out: t.TempDir()}
+	o := options{Records: 2001, Runs: 2, RowsPerFile: 500, base: "13e048d", only: only, out: t.TempDir()}
 	rep, err := bench(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)
@@ -22,7 +21,7 @@ func compareShortly(t *testing.T, only ...string) {
 		t.Fatalf("%+v", rep)
 	}
 	for i, c := range rep.Comparisons {
-		if c.Name != only[i] || len(c.Rounds) != 2 || c.Unjudged == "" || !strings.HasPrefix(c.Tree, c.Base) {
+		if c.Name != only[i] || len(c.Rounds) != 2 || c.Unjudged == "" || !strings.HasPrefix(c.Base, o.base) || c.Tree == c.Base {
 			t.Errorf("%+v", c)
 		}
 		for _, r := range c.Rounds {

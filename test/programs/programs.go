@@ -28,7 +28,7 @@ type Build struct {
 }
 
 // Into builds programs, named by their packages' paths from the module's root, and
-// puts them into a directory: cmd/twg as "twg", any other as a plugin named like
+// puts them into a directory: cmd/twg as "twg", a plugin named after
 // its package. They stay as they are when the sources change.
 func (b Build) Into(ctx context.Context, dir string, packages ...string) error {
 	root, err := b.root(ctx)
@@ -57,8 +57,11 @@ func (b Build) Into(ctx context.Context, dir string, packages ...string) error {
 
 // name is what twg finds a program by.
 func name(pkg string) string {
-	if pkg == "cmd/twg" {
+	switch pkg {
+	case "cmd/twg":
 		return "twg"
+	case "bench/yardstick":
+		return "bench-yardstick"
 	}
 	return "twg-plugin-" + path.Base(pkg)
 }
