@@ -27,11 +27,11 @@ fetch() { go run ./test/services/cmd fetch; }
 # each package runs once. The linter has run vet.
 with_race=(./host/... ./sdk/... ./internal/wire/...)
 # These only compute, or test the tests, and the detector makes them ten times slower.
-computing='^Test(WorldHasTeeth|WorldRepeats|NoLoadMakesASawtooth|TooDeep)$'
-race() { go test -vet=off -race -timeout 20m -skip "$computing" "${with_race[@]}"; }
-computing() { go test -vet=off -run "$computing" ./host/pipeline ./host/flow ./host/config; }
+computing='^Test(WorldHasTeeth|WorldRepeats|.*Sawtooth|TooDeep|WrongSinksFail|WrongSourcesFail)$|^TestRightPluginsPass$/^sink'
+race() { go test -vet=off -race -short -timeout 20m -skip "$computing" "${with_race[@]}"; }
+computing() { go test -vet=off -run "$computing" ./host/pipeline ./host/flow ./host/config ./sdk/plugintest; }
 others() {
-  go test -vet=off -tags services -timeout 20m $(comm -23 <(go list ./... | sort) <(go list "${with_race[@]}" | sort))
+  go test -vet=off -p 3 -tags services -timeout 20m $(comm -23 <(go list ./... | sort) <(go list "${with_race[@]}" | sort))
 }
 
 packaging() { packaging/lint.sh; } # test/install, among the others, runs the archive

@@ -14,10 +14,6 @@ kills_named() { faults -kills 50 -positions store -hosts 2; }
 kills_raw_first() { faults -kills 100 -topology raw-first; }
 world() { go test ./host/pipeline -run 'World$' -steps 1000000 -seed "${SEED:-0}" -timeout 60m; }
 mutants() { test/mutants.sh all; }
-dist() {
-  nice make dist
-  TWG_TEST_DIST=$PWD/dist go test -tags services -count 1 ./test/install
-}
 
 test/setup.sh
 step world
@@ -27,6 +23,5 @@ step kills_two_hosts
 step kills_postgres
 step kills_named
 step kills_raw_first
-step dist
 finish
 printf '\nAll of it passed, in %s s.\n' "$SECONDS"

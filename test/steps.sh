@@ -10,6 +10,7 @@ BESIDE=${BESIDE:-3}
 export TWG_TEST_CACHE=${TWG_TEST_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/twg-test}
 logs=$PWD/test/.cache/log
 declare -A running=() began=() wanted=()
+failure=()
 mkdir -p "$logs" "$TWG_TEST_CACHE"
 # All clones share the cache, and those that are gone leave their programs behind.
 find "$TWG_TEST_CACHE" -maxdepth 1 -name 'programs-*' -mtime +7 -exec rm -rf {} +
@@ -31,7 +32,12 @@ step() {
   running[$!]=$1 began[$!]=$SECONDS
 }
 
-finish() { while [ ${#running[@]} -gt 0 ]; do next; done; }
+finish() {
+  while [ ${#running[@]} -gt 0 ]; do next; done
+  verdict
+}
+
+verdict() { [ ${#failure[@]} = 0 ] || failed "${failure[@]}"; }
 
 # next waits until one step has ended.
 next() {
@@ -46,7 +52,8 @@ next() {
   unset "running[$pid]"
   printf '\n== %s: %s s (%s s so far)\n' "$name" "$((SECONDS - ${began[$pid]}))" "$SECONDS"
   grep -v '\[no test files\]' "$logs/$name" || true
-  [ "$code" = 0 ] || failed "$name" "$code"
+  [ "$code" = 0 ] || failure=("$name" "$code")
+  [ -n "${KEEP_GOING:-}" ] || verdict
 }
 
 failed() {

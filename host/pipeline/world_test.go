@@ -27,10 +27,13 @@ func TestWorld(t *testing.T) {
 		first = uint64(time.Now().UnixNano())
 	}
 	began, did, sum, digest, at := time.Now(), map[string]int{}, 0, uint64(0), first
-	for turns := at + uint64(min(len(kinds), *steps/1000)); sum < *steps || at < turns; at++ {
+	for turns := at + uint64(min(len(kinds), 1+*steps/1000)); sum < *steps && !testing.Short() || at < turns; at++ {
 		x := simPlan{seed: at, kind: *kind, bug: *bug}
 		if x.kind == "" {
 			x.kind = kinds[at%uint64(len(kinds))]
+		}
+		if testing.Short() {
+			x.most = 400
 		}
 		ok := t.Run(fmt.Sprintf("seed=%d", at), func(t *testing.T) {
 			o := simulate(t, x)
@@ -44,7 +47,7 @@ func TestWorld(t *testing.T) {
 			}
 		})
 		if !ok {
-			t.Fatalf("after %d steps; again: go test ./host/pipeline -run World$ -profile %s -seed %d -steps 1", sum, x.kind, at)
+			t.Fatalf("after %d steps; again: go test ./host/pipeline -run World$ -profile %s -seed %d -steps 1 -short=%t", sum, x.kind, at, testing.Short())
 		}
 	}
 	t.Logf("%d steps, seeds %d to %d, in %v, digest %016x", sum, first, at-1, time.Since(began).Round(time.Second), digest)

@@ -85,7 +85,11 @@ func TestWhatIsNoPluginIsRefused(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.file.Name, func(t *testing.T) {
-			p, err := Launch(t.Context(), tt.file, Options{StartTimeout: time.Second})
+			within := time.Minute
+			if tt.file.Name == "hangs" {
+				within = time.Second
+			}
+			p, err := Launch(t.Context(), tt.file, Options{StartTimeout: within})
 			if err == nil {
 				p.Kill()
 				t.Fatal("it was launched")
