@@ -13,7 +13,7 @@ layout() {
   [ -z "$unformatted" ] || { echo "not formatted; run make fmt: $unformatted"; return 1; }
 }
 build() { make build; }
-golangci() { go run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 run --allow-serial-runners "$@"; }
+golangci() { GOGC=400 go run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0 run --allow-serial-runners "$@"; }
 lint() { golangci ./...; }
 # The files that only builds with fault points or a flaw have.
 lint_tagged() {
@@ -47,7 +47,7 @@ kills_two_hosts() { faults -kills 10 -broker kafka -hosts 2; }
 kills_postgres() { faults -kills 5 -broker kafka -sink postgres -sleepers 4; }
 kills_raw_first() { faults -kills 10 -topology raw-first; }
 
-world() { go test -vet=off ./host/pipeline -run 'World$' -steps 100000 -timeout 30m; }
+world() { GOGC=400 go test -vet=off ./host/pipeline -run 'World$' -steps 100000 -timeout 30m; }
 mutants() { test/mutants.sh; }
 
 test/setup.sh

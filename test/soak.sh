@@ -3,6 +3,7 @@
 # SEED= chooses other moments; with names of steps it runs only those.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+BESIDE=${BESIDE:-4}
 . test/steps.sh
 only "$@"
 
@@ -12,16 +13,16 @@ kills_two_hosts() { faults -kills 100 -broker kafka -hosts 2; }
 kills_postgres() { faults -kills 100 -broker kafka -sink postgres; }
 kills_named() { faults -kills 50 -positions store -hosts 2; }
 kills_raw_first() { faults -kills 100 -topology raw-first; }
-world() { go test ./host/pipeline -run 'World$' -steps 1000000 -seed "${SEED:-0}" -timeout 60m; }
+world() { GOGC=400 go test ./host/pipeline -run 'World$' -steps 1000000 -seed "${SEED:-0}" -timeout 60m; }
 mutants() { test/mutants.sh all; }
 
 test/setup.sh
-step world
-step mutants
-step kills
-step kills_two_hosts
 step kills_postgres
-step kills_named
+step kills_two_hosts
 step kills_raw_first
+step mutants
+step world
+step kills
+step kills_named
 finish
 printf '\nAll of it passed, in %s s.\n' "$SECONDS"
