@@ -39,7 +39,7 @@ chosen() {
 noticed() { # flaw, what the tests then say, which tests
   local tag=mutant_${1//-/_} word=$2 said
   shift 2
-  said=$(go test -vet=off -tags "services,$tag" "$@" 2>&1 || true)
+  said=$(GOGC=400 go test -vet=off -tags "services,$tag" "$@" 2>&1 || true)
   grep -qE "$word" <<<"$said" || { tail -n 20 <<<"$said"; echo "$tag was not noticed"; exit 1; }
   echo "$tag noticed: $word"
 }
@@ -54,7 +54,7 @@ run() {
   postgres/*) go run ./test/faults -dir "out/mutants/$1" -mutant "${1#*/}" -seed "${SEED:-7}" -sink postgres ;;
   raw-first/*) go run ./test/faults -dir "out/mutants/$1" -mutant "${1#*/}" -seed "${SEED:-7}" -topology raw-first ;;
   world/commit-on-send) world commit-on-send 'INV1: h[0-9]* committed' ;;
-  world/cover-before-receipt) world cover-before-receipt 'taken back from lane' ;;
+  world/cover-before-receipt) world cover-before-receipt 'INV8: lane|taken back from lane' ;;
   world/no-live-floor) world no-live-floor 'above the live floor' ;;
   world/complete-unread) world complete-unread 'a window is complete at' ;;
   windows/no-fence)

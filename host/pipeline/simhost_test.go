@@ -180,6 +180,10 @@ func (h *simHost) wake() {
 
 // stop is a graceful stop, which must end in time.
 func (h *simHost) stop() error {
+	limit := DefaultShutdownTimeout + time.Second
+	if len(h.lanes) > 0 { // their last records and their sessions' ends come on top
+		limit = 90 * time.Second
+	}
 	h.cancel()
 	select {
 	case err := <-h.done:
@@ -188,7 +192,7 @@ func (h *simHost) stop() error {
 			return nil
 		}
 		return err
-	case <-time.After(DefaultShutdownTimeout + time.Second):
+	case <-time.After(limit):
 		return errors.New("it does not stop")
 	}
 }

@@ -39,7 +39,7 @@ func startKafka(ctx context.Context, dir string, t *tap.Tap) (*realBroker, error
 }
 
 func (b *realBroker) createTopic(ctx context.Context) error {
-	client, err := kgo.NewClient(kgo.SeedBrokers(b.addr()))
+	client, err := kgo.NewClient(kgo.AlwaysRetryEOF(), kgo.SeedBrokers(b.addr()))
 	if err != nil {
 		return err
 	}

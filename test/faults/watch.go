@@ -52,7 +52,7 @@ func newWatcher(group, dir string) *watcher {
 
 // connect opens the client that run uses.
 func (w *watcher) connect(broker string) error {
-	c, err := kgo.NewClient(kgo.SeedBrokers(broker))
+	c, err := kgo.NewClient(kgo.AlwaysRetryEOF(), kgo.SeedBrokers(broker))
 	if err != nil {
 		return fmt.Errorf("open admin client: %w", err)
 	}

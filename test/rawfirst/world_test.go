@@ -55,7 +55,7 @@ func newWorld(t *testing.T) *world {
 	w := &world{t: t, begun: time.Now(), example: sooner(t, "../../examples/hcl/raw-first.hcl"), lake: filepath.Join(t.TempDir(), "lake")}
 	t.Cleanup(w.stopServers)
 	must(t, w.startServers(t.Context()))
-	client, err := kgo.NewClient(kgo.SeedBrokers(w.broker.Addrs()...))
+	client, err := kgo.NewClient(kgo.AlwaysRetryEOF(), kgo.SeedBrokers(w.broker.Addrs()...))
 	must(t, err)
 	t.Cleanup(client.Close)
 	w.admin = kadm.NewClient(client)
@@ -154,7 +154,7 @@ func (w *world) bury(dead []string) {
 		m.MemberID = id
 		r.Members = append(r.Members, m)
 	}
-	client, err := kgo.NewClient(kgo.SeedBrokers(w.broker.Addrs()...))
+	client, err := kgo.NewClient(kgo.AlwaysRetryEOF(), kgo.SeedBrokers(w.broker.Addrs()...))
 	must(w.t, err)
 	defer client.Close()
 	_, err = r.RequestWith(w.t.Context(), client)

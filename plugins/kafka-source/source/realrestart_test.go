@@ -144,7 +144,7 @@ func untilCommittedPast(b *broker, group, topic string, parts int, want map[int3
 // fetchAnew asks with a client of its own: one that has talked to a coordinator
 // goes on asking that one for long after it has died.
 func (b *broker) fetchAnew(ctx context.Context, group string) (kadm.OffsetResponses, error) {
-	client, err := kgo.NewClient(kgo.SeedBrokers(b.addrs...))
+	client, err := kgo.NewClient(kgo.AlwaysRetryEOF(), kgo.SeedBrokers(b.addrs...))
 	if err != nil {
 		b.t.Fatal(err)
 	}
@@ -163,7 +163,7 @@ type writer struct {
 }
 
 func (w *writer) start(t *testing.T, b *broker, topic string, parts int32) {
-	client, err := kgo.NewClient(kgo.SeedBrokers(b.addrs...), kgo.RecordPartitioner(kgo.ManualPartitioner()),
+	client, err := kgo.NewClient(kgo.AlwaysRetryEOF(), kgo.SeedBrokers(b.addrs...), kgo.RecordPartitioner(kgo.ManualPartitioner()),
 		kgo.UnknownTopicRetries(-1)) // a broker may not have heard of a new topic yet
 	if err != nil {
 		t.Fatal(err)

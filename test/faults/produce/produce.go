@@ -60,6 +60,7 @@ func New(cfg Config) (*Producer, error) {
 func options(cfg Config) []kgo.Opt {
 	return []kgo.Opt{
 		kgo.SeedBrokers(cfg.Brokers...),
+		kgo.AlwaysRetryEOF(), // the broker may be killed on a connection's first request
 		kgo.RecordPartitioner(kgo.ManualPartitioner()),
 		kgo.ProducerBatchMaxBytes(16 << 20),
 		kgo.ProducerBatchCompression(kgo.ZstdCompression(), kgo.NoCompression()),
