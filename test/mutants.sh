@@ -40,7 +40,7 @@ noticed() { # flaw, what the tests then say, which tests
   local tag=mutant_${1//-/_} word=$2 said
   shift 2
   said=$(GOGC=400 go test -vet=off -tags "services,$tag" "$@" 2>&1 || true)
-  grep -qE "$word" <<<"$said" || { tail -n 20 <<<"$said"; echo "$tag was not noticed"; exit 1; }
+  grep -qE "$word" <<<"$said" || { head -n 12 <<<"$said"; echo "$tag was not noticed"; exit 1; }
   echo "$tag noticed: $word"
 }
 

@@ -60,8 +60,12 @@ func (w *watcher) led(real []verify.Place) verify.Findings {
 		return w.table.led(real)
 	}
 	w.mu.Lock()
+	samples := w.samples
+	w.mu.Unlock()
+	w.readNewFiles() // a sample may be newer than the last look at the files
+	w.mu.Lock()
 	defer w.mu.Unlock()
-	return verify.Led(w.samples, w.seen, real)
+	return verify.Led(samples, w.seen, real)
 }
 
 // frontier returns the committed offsets.

@@ -183,3 +183,12 @@ func TestUnreadableVisibleFileIsAFinding(t *testing.T) {
 		t.Errorf("%d incomplete files, want 1", w.incomplete.Count)
 	}
 }
+
+func TestAFileThatIsNotReadYetIsNoLead(t *testing.T) {
+	w, _, ctx := watched(t)
+	logFile(t, w.dir, 1, 0)
+	w.relied(ctx, "started at", 0, 1)
+	if led := w.led([]verify.Place{{Position: 0}}); led.Count != 0 {
+		t.Errorf("found %v", led)
+	}
+}
