@@ -28,6 +28,8 @@ type Batch struct {
 	// Cursors are those of a store-managed source, to be stored in the same
 	// transaction as the rows.
 	Cursors []Cursor
+	// Typed is set for a sink whose shape is ShapeTable.
+	Typed *Typed
 	// Free, if set, is called once by the batch's last owner, to recycle the
 	// memory behind Frame.
 	Free func()

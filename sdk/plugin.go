@@ -121,6 +121,13 @@ type Capabilities struct {
 	// AppendOnly: rows that are written again are there twice.
 	AppendOnly bool
 	Shapes     []Shape
+	// Upserts: a typed sink keeps one row for each key, and takes each stream in
+	// order. It skips what it holds, and answers Retryable for a span that begins
+	// beyond the end of its coverage.
+	Upserts bool
+	// KeepsRefused: a typed sink keeps refused records (RefusedLister). Without it
+	// the first one halts the pipeline.
+	KeepsRefused bool
 	// MaxBatchBytes bounds one batch's frame; zero: the transport's limit.
 	MaxBatchBytes int64
 	// HoldsUntilClose: receipts come when a file, not a batch, is complete;

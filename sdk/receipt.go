@@ -56,6 +56,9 @@ type Outcome struct {
 	Kind   OutcomeKind
 	// Rejected lists the refused rows; only with kind Rejected.
 	Rejected []RejectedRow
+	// Kept are the positions of clean rows that a typed sink's table refused, and
+	// that the sink keeps with RefusedBySink; only with kind Durable.
+	Kept []int64
 	// Reason says why, for every kind but Durable.
 	Reason string
 }

@@ -8,10 +8,13 @@ import (
 
 // Settings are what stands in a pipeline file's config block, as one JSON
 // object. Decode puts them into a struct.
-type Settings struct{ json []byte }
+type Settings struct {
+	json      []byte
+	contracts []Contract
+}
 
 // NewSettings wraps a JSON object.
-func NewSettings(json []byte) Settings { return Settings{json} }
+func NewSettings(json []byte) Settings { return Settings{json: json} }
 
 // JSON is the object itself. It may hold secrets.
 func (s Settings) JSON() []byte { return s.json }

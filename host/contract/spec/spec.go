@@ -1,0 +1,80 @@
+// Package spec is a contract as its author wrote it: plain values, which
+// host/config fills in and host/contract compiles.
+package spec
+
+import "github.com/twg-io/twg/sdk"
+
+// Format is how a record's value is encoded.
+type Format string
+
+const (
+	JSON     Format = "json"
+	CSV      Format = "csv"
+	Avro     Format = "avro"
+	Protobuf Format = "protobuf"
+)
+
+// Contract says how records become rows.
+type Contract struct {
+	Name, Doc string
+	Format    Format
+	// Envelope is empty or "debezium".
+	Envelope string
+	Schema   Schema
+	// When is the CEL condition under which a record is this contract's.
+	When string
+	// Filter is the CEL condition under which a row is kept.
+	Filter string
+	// Columns may be empty where the schema has them.
+	Columns    []Column
+	Rules      []Rule
+	PrimaryKey []string
+	EventTime  string
+	// DropOther leaves out the column that keeps fields without a column.
+	DropOther bool
+}
+
+// Schema says where the schema of Avro or Protobuf records is.
+type Schema struct {
+	Registry *Registry
+	Subject  string
+	// Version is that of the subject; zero means the latest at start.
+	Version int
+	File    string
+	// Message is the full name of a Protobuf message or an Avro record.
+	Message string
+}
+
+// Column says where a value comes from and what it must be.
+type Column struct {
+	sdk.Column
+	// From is a JSON pointer, key, key:/..., header:name, topic, partition, position
+	// or timestamp. Empty: the field of the column's name.
+	From string
+	// Expr computes the column from those before it, in CEL.
+	Expr string
+	// Unit is what a number counts where a time is wanted. Zone is the IANA zone of
+	// a timestamp that is written without one.
+	Unit sdk.TimeUnit
+	Zone string
+	// Default, Min, Max and Accepted are JSON texts; empty means none.
+	Default, Min, Max string
+	Accepted          []string
+	Pattern           string
+}
+
+// Rule is a CEL condition that every row must meet.
+type Rule struct{ Name, Expr string }
+
+// Registry is a schema registry with Confluent's API.
+type Registry struct {
+	Name, URL                 string
+	Username, Password, Token string
+	CAFile, CertFile, KeyFile string
+}
+
+// Routes name the contracts of each topic, in the order in which they are tried.
+type Routes struct {
+	Topics  map[string][]string
+	Default []string
+}
