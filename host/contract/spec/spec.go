@@ -43,6 +43,11 @@ type Schema struct {
 	File    string
 	// Message is the full name of a Protobuf message or an Avro record.
 	Message string
+	// KeyFile and KeyMessage describe the keys where no registry does.
+	KeyFile, KeyMessage string
+	// Framing is "confluent" if a schema id precedes each value, "none" if not.
+	// Empty means the first with a registry and the second without.
+	Framing string
 }
 
 // Column says where a value comes from and what it must be.
