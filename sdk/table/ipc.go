@@ -48,8 +48,13 @@ func open(contracts []sdk.Contract, t sdk.TableRows, records int) (*Rows, error)
 	return rows, checkOrder(rows.frameRows, records)
 }
 
-func read(stream []byte, schema *arrow.Schema) (arrow.RecordBatch, error) {
-	r, err := ipc.NewReader(bytes.NewReader(stream), ipc.WithSchema(schema))
+func read(stream []byte, schema *arrow.Schema) (rec arrow.RecordBatch, err error) {
+	defer func() {
+		if p := recover(); p != nil { // Arrow trusts the offsets in its metadata
+			err = fmt.Errorf("the Arrow stream is damaged: %v", p)
+		}
+	}()
+	r, err := ipc.NewReaderFromMessageReader(&messages{stream}, ipc.WithSchema(schema))
 	if err != nil {
 		return nil, err
 	}

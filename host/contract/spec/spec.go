@@ -32,6 +32,14 @@ type Contract struct {
 	EventTime  string
 	// DropOther leaves out the column that keeps fields without a column.
 	DropOther bool
+	// Delimiter separates the fields of CSV. Empty: whichever the header uses.
+	Delimiter string
+	// Placeholder is Debezium's unavailable.value.placeholder, if that was changed.
+	Placeholder string
+	// Decimals is "base64" or "text": how Debezium's JSON without schemas has them.
+	Decimals string
+	// SkipTruncate filters Debezium's truncate events instead of refusing them.
+	SkipTruncate bool
 }
 
 // Schema says where the schema of Avro or Protobuf records is.
@@ -53,8 +61,8 @@ type Schema struct {
 // Column says where a value comes from and what it must be.
 type Column struct {
 	sdk.Column
-	// From is a JSON pointer, key, key:/..., header:name, topic, partition, position
-	// or timestamp. Empty: the field of the column's name.
+	// From is a JSON pointer, value, key, key:/..., envelope:/..., header:name, topic,
+	// partition, position or timestamp. Empty: the field of the column's name.
 	From string
 	// Expr computes the column from those before it, in CEL.
 	Expr string

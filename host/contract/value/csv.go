@@ -1,0 +1,145 @@
+package value
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+)
+
+// CSVHeader is the record header in which file-source sends a file's first line.
+const CSVHeader = "columns"
+
+// ErrBlank is a line of CSV with nothing but delimiters and spaces.
+var ErrBlank = errors.New("the line is blank")
+
+// CSV decodes lines into objects of untyped text. It splits as file-source does.
+type CSV struct {
+	// Delimiter is zero for whichever of , ; tab and | the header has most of.
+	Delimiter byte
+
+	header    string
+	delimiter string
+	names     []string
+	headerErr error
+}
+
+// Decode adds a line. Fields without a name are column_1, column_2 and so on. An
+// empty field is null unless it is quoted.
+func (c *CSV) Decode(t *Tree, header, line []byte) error {
+	if c.delimiter == "" || c.header != string(header) {
+		c.header = string(header)
+		c.headerErr = c.readHeader()
+	}
+	if c.headerErr != nil {
+		return c.headerErr
+	}
+	if strings.Trim(view(line), c.delimiter+" \t") == "" {
+		return ErrBlank
+	}
+	defer t.End(t.BeginObject())
+	return c.addFields(t, t.checked(view(line)))
+}
+
+func (c *CSV) addFields(t *Tree, line string) error {
+	for i, more := 0, true; more; i++ {
+		quoted := strings.HasPrefix(line, `"`)
+		var field string
+		var err error
+		if field, line, more, err = cutField(line, c.delimiter); err != nil {
+			return err
+		}
+		if err = c.addField(t, i, field, quoted); err != nil {
+			return err
+		}
+	}
+	return t.err
+}
+
+func (c *CSV) addField(t *Tree, i int, field string, quoted bool) error {
+	switch {
+	case t.Full():
+		return ErrTooLarge
+	case i < len(c.names) && c.names[i] != "":
+		t.name = c.names[i]
+	case c.header != "" && field == "":
+		return nil
+	case c.header != "" && i >= len(c.names):
+		return fmt.Errorf("the line has more fields than the header's %d: quote fields that contain %q", len(c.names), c.delimiter)
+	default:
+		t.name = "column_" + strconv.Itoa(i+1)
+	}
+	if field == "" && !quoted {
+		t.add(node{kind: Null, untyped: true})
+	} else {
+		t.add(node{kind: String, text: field, untyped: true})
+	}
+	return nil
+}
+
+func (c *CSV) readHeader() error {
+	c.delimiter = string(rune(cmp.Or(c.Delimiter, guessDelimiter(c.header))))
+	c.names = splitHeader(c.header, c.delimiter)
+	return checkNames(c.names)
+}
+
+func guessDelimiter(header string) byte {
+	var counts [256]int
+	best, quoted := byte(','), false
+	for _, c := range []byte(header) {
+		quoted = quoted != (c == '"')
+		if !quoted && strings.IndexByte(",;\t|", c) >= 0 {
+			if counts[c]++; counts[c] > counts[best] {
+				best = c
+			}
+		}
+	}
+	return best
+}
+
+func splitHeader(header, delimiter string) (names []string) {
+	header = strings.TrimPrefix(header, byteOrderMark)
+	for more := true; more; {
+		var name string
+		name, header, more, _ = cutField(header, delimiter)
+		names = append(names, strings.TrimSpace(name))
+	}
+	return names
+}
+
+func checkNames(names []string) error {
+	var t Tree
+	seen := map[string]bool{}
+	for _, name := range names {
+		if name != "" && seen[name] {
+			return fmt.Errorf("the header has two columns %q", name)
+		}
+		seen[t.checked(name)] = true
+	}
+	return t.err
+}
+
+func cutField(s, delimiter string) (field, rest string, more bool, err error) {
+	if strings.HasPrefix(s, `"`) {
+		end := endOfQuotes(s)
+		if end < 0 {
+			return s, "", false, errors.New("not CSV: a quote is never closed")
+		}
+		field, s = strings.ReplaceAll(s[1:end], `""`, `"`), s[end+1:]
+	}
+	tail, rest, more := strings.Cut(s, delimiter)
+	return field + tail, rest, more, nil
+}
+
+func endOfQuotes(s string) int {
+	for i := 1; ; i += 2 {
+		n := strings.IndexByte(s[i:], '"')
+		if n < 0 {
+			return -1
+		}
+		if i += n; !strings.HasPrefix(s[i+1:], `"`) {
+			return i
+		}
+	}
+}
