@@ -109,10 +109,14 @@ type Capabilities struct {
 	Replayable bool
 	// OffsetStore: coverage and cursors are kept (OffsetStore).
 	OffsetStore bool
+	// NoWindows: the sink has OffsetStore and Replayable, but is no RecoveryStore,
+	// so no secondary can be rebuilt from it. sdk/serve sets it for a sink that
+	// lacks the methods.
+	NoWindows bool
 	// OwnCoverage: where the sink does not gate, it notes what it holds with the
-	// rows, and Coverage of LaneOwn tells it. What its target loses (a table that
+	// rows, and tells it as an Inventory. What its target loses (a table that
 	// was emptied, a directory that was restored or replaced) is then noticed and
-	// rebuilt. Without it nobody notices. Wants OffsetStore.
+	// rebuilt. Without it nobody notices.
 	OwnCoverage bool
 	// Fencing: the epoch is checked in the transaction of the data.
 	Fencing bool
@@ -137,6 +141,8 @@ type Capabilities struct {
 	// long after its first batch, and the host leaves it that time unless it
 	// needs the receipts. Call the setting for it max_file_age. Zero: not said.
 	MaxFileAge time.Duration
+	// AnswerTime says how slow the sink may be.
+	AnswerTime AnswerTime
 	// Targets are what the sink writes to, for people: "directory ./out".
 	Targets []string
 	// CanonicalTargets are the same, each by one name however the settings
@@ -155,6 +161,9 @@ type Capabilities struct {
 // FlushesLater reports that receipts of such a sink promise nothing, and that
 // coverage follows Session.Flushed.
 func (c Capabilities) FlushesLater() bool { return !c.Durable && c.DurableFlush }
+
+// KeepsWindows reports that such a sink is a RecoveryStore.
+func (c Capabilities) KeepsWindows() bool { return c.OffsetStore && c.Replayable && !c.NoWindows }
 
 // Severity of a Diagnostic.
 type Severity uint8

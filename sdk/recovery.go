@@ -9,19 +9,30 @@ import (
 
 // RecoveryStore is an OffsetStore that also knows of the lanes besides raw:
 // how far each was delivered live, which pieces of raw are to be replayed into
-// it, and who works on which. A sink offers it with the capabilities
-// offset_store and replayable. The rules stand in docs/storage.md, "Windows
+// it, and who works on which. Whether a sink offers it is told by
+// Capabilities.KeepsWindows. The rules stand in docs/storage.md, "Windows
 // and leases". All calls are safe for concurrent use, also by several hosts.
 //
 // In Record, lanes other than raw need no epoch: what a secondary holds is
 // true whoever reports it. An epoch that is given is checked.
 type RecoveryStore interface {
 	OffsetStore
+	WindowStore
 	// Streams returns every stream that the store has an epoch or coverage of.
 	Streams(ctx context.Context) ([]Stream, error)
 	// Floors returns the floors of streams in a lane, in their order; a floor
 	// that was never set is 0.
 	Floors(ctx context.Context, lane string, streams []Stream) ([]Floors, error)
+	// Prune deletes rows of raw from each stream's beginning and records, in
+	// the transaction that deletes them, that their positions are void (reason
+	// pruned) and no longer held, and the raw floor, which only rises. With
+	// dryRun it only says what it would do.
+	Prune(ctx context.Context, p []Prune, dryRun bool) ([]Pruned, error)
+}
+
+// WindowStore shares out the work of recovery: it keeps the windows that a lane
+// lacks, and the leases on them. The gating path never calls it.
+type WindowStore interface {
 	// PlanWindows inserts windows and returns those that it inserted, with
 	// their ids: one that overlaps an open, claimed or unrecoverable window of
 	// its lane and stream is left out. Of w it takes Stream, From, Next,
@@ -39,11 +50,6 @@ type RecoveryStore interface {
 	// CompleteWindow ends the lease. A fence that is not the window's is an
 	// error of kind fenced, and changes nothing.
 	CompleteWindow(ctx context.Context, c WindowCompletion) error
-	// Prune deletes rows of raw from each stream's beginning and records, in
-	// the transaction that deletes them, that their positions are void (reason
-	// pruned) and no longer held, and the raw floor, which only rises. With
-	// dryRun it only says what it would do.
-	Prune(ctx context.Context, p []Prune, dryRun bool) ([]Pruned, error)
 }
 
 // Floors of a stream. Recovery works between them: below the live floor

@@ -6,8 +6,8 @@ import (
 )
 
 // Sink writes batches durably. One process serves one configured sink; Open
-// begins a session. Optional abilities (OffsetStore, Replayer) are further
-// interfaces on the Sink, found by type assertion.
+// begins a session. Optional abilities (OffsetStore, Replayer, Inventory) are
+// further interfaces on the Sink, found by type assertion.
 type Sink interface {
 	Plugin
 	// Open begins a session. Before it returns, all work of the previous
@@ -23,6 +23,8 @@ type Session struct {
 	Pipeline string
 	Owner    string
 	Limits   Limits
+	// Role says whether this session gates.
+	Role Role
 	// Granularity is how fine the host commits: with GranularityRecord a sink
 	// should answer as early as it can, also parts of a span.
 	Granularity Granularity

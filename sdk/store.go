@@ -29,10 +29,8 @@ type OffsetStore interface {
 // LaneRaw is the lane of the gating sink.
 const LaneRaw = "raw"
 
-// LaneOwn is what a sink with OwnCoverage is asked for in Coverage while it does
-// not gate: what its target holds now, durably, of spans without an epoch. Every
-// position of a span that was answered as durable is there, with a record or
-// without, but for rows that were refused or left out. No lane has this name.
+// LaneOwn is the older way to be an Inventory: a sink without Held is asked for
+// the Coverage of this lane instead. No real lane has this name.
 const LaneOwn = ""
 
 // Acquired is a stream's new epoch.
