@@ -39,8 +39,8 @@ type Batch struct {
 func (b *Batch) ID(i int) [16]byte { return [16]byte(b.IDs[i*16:]) }
 
 // Bytes is the size that flow control counts for the batch: its frame's
-// encoded length.
-func (b *Batch) Bytes() int64 { return int64(b.Frame.Len()) }
+// encoded length, and that of its typed rows and the details of its refusals.
+func (b *Batch) Bytes() int64 { return int64(b.Frame.Len() + b.Typed.bytes()) }
 
 // RowRanges returns Rows, or the one range of all rows.
 func (b *Batch) RowRanges() []RowRange {

@@ -57,7 +57,7 @@ type Outcome struct {
 	// Rejected lists the refused rows; only with kind Rejected.
 	Rejected []RejectedRow
 	// Kept are the positions of clean rows that a typed sink's table refused, and
-	// that the sink keeps with RefusedBySink; only with kind Durable.
+	// that the sink keeps with RefusedBySink; only with Durable or Written.
 	Kept []int64
 	// Reason says why, for every kind but Durable.
 	Reason string

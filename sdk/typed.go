@@ -9,7 +9,7 @@ type Typed struct {
 	Tables []TableRows
 	// Refused ascends by row. The sink keeps these records, durably with the rows.
 	Refused []Refusal
-	// Whole says that the frame has the key, value and headers of every record,
+	// Whole says that the frame has the key, value and headers of every row to take,
 	// not only those of the refused ones. If its table refuses a row, a sink keeps
 	// that record with RefusedBySink where the batch is whole. Otherwise it answers
 	// Retryable, and the span comes again whole.
@@ -19,6 +19,22 @@ type Typed struct {
 	// spans have no epoch and change no coverage. Such a batch is whole.
 	Retry bool
 }
+
+func (t *Typed) bytes() (n int) {
+	if t == nil {
+		return 0
+	}
+	for _, rows := range t.Tables {
+		n += len(rows.Arrow)
+	}
+	for _, r := range t.Refused {
+		n += len(r.Detail)
+	}
+	return n
+}
+
+// Typed reports that such a sink gets typed batches: ShapeTable is its only shape.
+func (c Capabilities) Typed() bool { return len(c.Shapes) == 1 && c.Shapes[0] == ShapeTable }
 
 // TableRows are the clean rows of one contract, as an Arrow IPC stream.
 type TableRows struct {

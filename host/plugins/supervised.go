@@ -132,6 +132,15 @@ func (p supervisedSink) Open(ctx context.Context, ses sdk.Session) (sdk.Writer, 
 	return supervisedWriter{w, w.(sdk.Flusher), p.supervised, proc}, nil
 }
 
+// ListRefused asks the process that runs now. It fails without keeps_refused.
+func (p supervisedSink) ListRefused(ctx context.Context, q sdk.RefusedQuery, f func(*sdk.RefusedRecord) error) error {
+	proc, err := p.s.live(ctx)
+	if err != nil {
+		return err
+	}
+	return proc.explain(proc.Sink(p.s.caps).(sdk.RefusedLister).ListRefused(ctx, q, f))
+}
+
 type supervisedWriter struct {
 	sdk.Writer
 	sdk.Flusher

@@ -948,7 +948,9 @@ type ConfigureRequest struct {
 	// The settings as one JSON object; absent settings are absent.
 	Settings []byte `protobuf:"bytes,1,opt,name=settings,proto3" json:"settings,omitempty"`
 	// What the host can do beyond version 1's base.
-	Features      []string `protobuf:"bytes,2,rep,name=features,proto3" json:"features,omitempty"`
+	Features []string `protobuf:"bytes,2,rep,name=features,proto3" json:"features,omitempty"`
+	// The contracts of a sink's pipeline. Part of feature "table".
+	Contracts     []*Contract `protobuf:"bytes,3,rep,name=contracts,proto3" json:"contracts,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -997,6 +999,270 @@ func (x *ConfigureRequest) GetFeatures() []string {
 	return nil
 }
 
+func (x *ConfigureRequest) GetContracts() []*Contract {
+	if x != nil {
+		return x.Contracts
+	}
+	return nil
+}
+
+// The table that records become.
+type Contract struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Name  string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// Changes whenever the same record could get another row or outcome.
+	Version    string    `protobuf:"bytes,2,opt,name=version,proto3" json:"version,omitempty"`
+	Doc        string    `protobuf:"bytes,3,opt,name=doc,proto3" json:"doc,omitempty"`
+	Columns    []*Column `protobuf:"bytes,4,rep,name=columns,proto3" json:"columns,omitempty"`
+	PrimaryKey []string  `protobuf:"bytes,5,rep,name=primary_key,json=primaryKey,proto3" json:"primary_key,omitempty"`
+	// The column that decides between rows of one key; empty: none.
+	EventTime string `protobuf:"bytes,6,opt,name=event_time,json=eventTime,proto3" json:"event_time,omitempty"`
+	// The topics known to use the contract. A pattern can bring more.
+	Topics        [][]byte `protobuf:"bytes,7,rep,name=topics,proto3" json:"topics,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Contract) Reset() {
+	*x = Contract{}
+	mi := &file_twg_v1_twg_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Contract) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Contract) ProtoMessage() {}
+
+func (x *Contract) ProtoReflect() protoreflect.Message {
+	mi := &file_twg_v1_twg_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Contract.ProtoReflect.Descriptor instead.
+func (*Contract) Descriptor() ([]byte, []int) {
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *Contract) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Contract) GetVersion() string {
+	if x != nil {
+		return x.Version
+	}
+	return ""
+}
+
+func (x *Contract) GetDoc() string {
+	if x != nil {
+		return x.Doc
+	}
+	return ""
+}
+
+func (x *Contract) GetColumns() []*Column {
+	if x != nil {
+		return x.Columns
+	}
+	return nil
+}
+
+func (x *Contract) GetPrimaryKey() []string {
+	if x != nil {
+		return x.PrimaryKey
+	}
+	return nil
+}
+
+func (x *Contract) GetEventTime() string {
+	if x != nil {
+		return x.EventTime
+	}
+	return ""
+}
+
+func (x *Contract) GetTopics() [][]byte {
+	if x != nil {
+		return x.Topics
+	}
+	return nil
+}
+
+type Column struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Type          *ColumnType            `protobuf:"bytes,2,opt,name=type,proto3" json:"type,omitempty"`
+	Nullable      bool                   `protobuf:"varint,3,opt,name=nullable,proto3" json:"nullable,omitempty"`
+	Doc           string                 `protobuf:"bytes,4,opt,name=doc,proto3" json:"doc,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Column) Reset() {
+	*x = Column{}
+	mi := &file_twg_v1_twg_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Column) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Column) ProtoMessage() {}
+
+func (x *Column) ProtoReflect() protoreflect.Message {
+	mi := &file_twg_v1_twg_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Column.ProtoReflect.Descriptor instead.
+func (*Column) Descriptor() ([]byte, []int) {
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *Column) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *Column) GetType() *ColumnType {
+	if x != nil {
+		return x.Type
+	}
+	return nil
+}
+
+func (x *Column) GetNullable() bool {
+	if x != nil {
+		return x.Nullable
+	}
+	return false
+}
+
+func (x *Column) GetDoc() string {
+	if x != nil {
+		return x.Doc
+	}
+	return ""
+}
+
+type ColumnType struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// As a contract spells it, without parameters: "int64", "decimal", "list".
+	Kind          string      `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
+	Precision     int32       `protobuf:"varint,2,opt,name=precision,proto3" json:"precision,omitempty"`
+	Scale         int32       `protobuf:"varint,3,opt,name=scale,proto3" json:"scale,omitempty"`
+	Unit          string      `protobuf:"bytes,4,opt,name=unit,proto3" json:"unit,omitempty"` // of a timestamp: "s", "ms", "us", "ns"
+	Local         bool        `protobuf:"varint,5,opt,name=local,proto3" json:"local,omitempty"`
+	Elem          *ColumnType `protobuf:"bytes,6,opt,name=elem,proto3" json:"elem,omitempty"`
+	Fields        []*Column   `protobuf:"bytes,7,rep,name=fields,proto3" json:"fields,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ColumnType) Reset() {
+	*x = ColumnType{}
+	mi := &file_twg_v1_twg_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ColumnType) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ColumnType) ProtoMessage() {}
+
+func (x *ColumnType) ProtoReflect() protoreflect.Message {
+	mi := &file_twg_v1_twg_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ColumnType.ProtoReflect.Descriptor instead.
+func (*ColumnType) Descriptor() ([]byte, []int) {
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *ColumnType) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *ColumnType) GetPrecision() int32 {
+	if x != nil {
+		return x.Precision
+	}
+	return 0
+}
+
+func (x *ColumnType) GetScale() int32 {
+	if x != nil {
+		return x.Scale
+	}
+	return 0
+}
+
+func (x *ColumnType) GetUnit() string {
+	if x != nil {
+		return x.Unit
+	}
+	return ""
+}
+
+func (x *ColumnType) GetLocal() bool {
+	if x != nil {
+		return x.Local
+	}
+	return false
+}
+
+func (x *ColumnType) GetElem() *ColumnType {
+	if x != nil {
+		return x.Elem
+	}
+	return nil
+}
+
+func (x *ColumnType) GetFields() []*Column {
+	if x != nil {
+		return x.Fields
+	}
+	return nil
+}
+
 type ConfigureResponse struct {
 	state        protoimpl.MessageState `protogen:"open.v1"`
 	Capabilities *Capabilities          `protobuf:"bytes,1,opt,name=capabilities,proto3" json:"capabilities,omitempty"`
@@ -1009,7 +1275,7 @@ type ConfigureResponse struct {
 
 func (x *ConfigureResponse) Reset() {
 	*x = ConfigureResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[4]
+	mi := &file_twg_v1_twg_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1021,7 +1287,7 @@ func (x *ConfigureResponse) String() string {
 func (*ConfigureResponse) ProtoMessage() {}
 
 func (x *ConfigureResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[4]
+	mi := &file_twg_v1_twg_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1034,7 +1300,7 @@ func (x *ConfigureResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigureResponse.ProtoReflect.Descriptor instead.
 func (*ConfigureResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{4}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *ConfigureResponse) GetCapabilities() *Capabilities {
@@ -1099,14 +1365,18 @@ type Capabilities struct {
 	GivesUp []string `protobuf:"bytes,20,rep,name=gives_up,json=givesUp,proto3" json:"gives_up,omitempty"`
 	// With holds_until_close: the sink completes a file by itself this long after
 	// its first batch. 0: not said.
-	MaxFileAgeMs  int64 `protobuf:"varint,21,opt,name=max_file_age_ms,json=maxFileAgeMs,proto3" json:"max_file_age_ms,omitempty"`
+	MaxFileAgeMs int64 `protobuf:"varint,21,opt,name=max_file_age_ms,json=maxFileAgeMs,proto3" json:"max_file_age_ms,omitempty"`
+	// Of a typed sink: it keeps one row for each key and takes streams in order.
+	Upserts bool `protobuf:"varint,22,opt,name=upserts,proto3" json:"upserts,omitempty"`
+	// Of a typed sink: it keeps refused records and serves ListRefused.
+	KeepsRefused  bool `protobuf:"varint,23,opt,name=keeps_refused,json=keepsRefused,proto3" json:"keeps_refused,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Capabilities) Reset() {
 	*x = Capabilities{}
-	mi := &file_twg_v1_twg_proto_msgTypes[5]
+	mi := &file_twg_v1_twg_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1118,7 +1388,7 @@ func (x *Capabilities) String() string {
 func (*Capabilities) ProtoMessage() {}
 
 func (x *Capabilities) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[5]
+	mi := &file_twg_v1_twg_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1131,7 +1401,7 @@ func (x *Capabilities) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Capabilities.ProtoReflect.Descriptor instead.
 func (*Capabilities) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{5}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Capabilities) GetPosition() PositionRegime {
@@ -1281,6 +1551,20 @@ func (x *Capabilities) GetMaxFileAgeMs() int64 {
 	return 0
 }
 
+func (x *Capabilities) GetUpserts() bool {
+	if x != nil {
+		return x.Upserts
+	}
+	return false
+}
+
+func (x *Capabilities) GetKeepsRefused() bool {
+	if x != nil {
+		return x.KeepsRefused
+	}
+	return false
+}
+
 // Memory that a plugin's process takes besides what any such process does, as
 // the system counts it: the collector's garbage included. In bytes.
 type Memory struct {
@@ -1300,7 +1584,7 @@ type Memory struct {
 
 func (x *Memory) Reset() {
 	*x = Memory{}
-	mi := &file_twg_v1_twg_proto_msgTypes[6]
+	mi := &file_twg_v1_twg_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1312,7 +1596,7 @@ func (x *Memory) String() string {
 func (*Memory) ProtoMessage() {}
 
 func (x *Memory) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[6]
+	mi := &file_twg_v1_twg_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1325,7 +1609,7 @@ func (x *Memory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Memory.ProtoReflect.Descriptor instead.
 func (*Memory) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{6}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Memory) GetUsualBytes() int64 {
@@ -1368,7 +1652,7 @@ type Diagnostic struct {
 
 func (x *Diagnostic) Reset() {
 	*x = Diagnostic{}
-	mi := &file_twg_v1_twg_proto_msgTypes[7]
+	mi := &file_twg_v1_twg_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1380,7 +1664,7 @@ func (x *Diagnostic) String() string {
 func (*Diagnostic) ProtoMessage() {}
 
 func (x *Diagnostic) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[7]
+	mi := &file_twg_v1_twg_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1393,7 +1677,7 @@ func (x *Diagnostic) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Diagnostic.ProtoReflect.Descriptor instead.
 func (*Diagnostic) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{7}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Diagnostic) GetWarning() bool {
@@ -1437,7 +1721,7 @@ type Stream struct {
 
 func (x *Stream) Reset() {
 	*x = Stream{}
-	mi := &file_twg_v1_twg_proto_msgTypes[8]
+	mi := &file_twg_v1_twg_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1449,7 +1733,7 @@ func (x *Stream) String() string {
 func (*Stream) ProtoMessage() {}
 
 func (x *Stream) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[8]
+	mi := &file_twg_v1_twg_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1462,7 +1746,7 @@ func (x *Stream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stream.ProtoReflect.Descriptor instead.
 func (*Stream) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{8}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Stream) GetCluster() []byte {
@@ -1504,7 +1788,7 @@ type Epoch struct {
 
 func (x *Epoch) Reset() {
 	*x = Epoch{}
-	mi := &file_twg_v1_twg_proto_msgTypes[9]
+	mi := &file_twg_v1_twg_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1516,7 +1800,7 @@ func (x *Epoch) String() string {
 func (*Epoch) ProtoMessage() {}
 
 func (x *Epoch) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[9]
+	mi := &file_twg_v1_twg_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1529,7 +1813,7 @@ func (x *Epoch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Epoch.ProtoReflect.Descriptor instead.
 func (*Epoch) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{9}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Epoch) GetNumber() uint64 {
@@ -1562,7 +1846,7 @@ type Span struct {
 
 func (x *Span) Reset() {
 	*x = Span{}
-	mi := &file_twg_v1_twg_proto_msgTypes[10]
+	mi := &file_twg_v1_twg_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1574,7 +1858,7 @@ func (x *Span) String() string {
 func (*Span) ProtoMessage() {}
 
 func (x *Span) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[10]
+	mi := &file_twg_v1_twg_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1587,7 +1871,7 @@ func (x *Span) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Span.ProtoReflect.Descriptor instead.
 func (*Span) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{10}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Span) GetStream() *Stream {
@@ -1650,7 +1934,7 @@ type Cursor struct {
 
 func (x *Cursor) Reset() {
 	*x = Cursor{}
-	mi := &file_twg_v1_twg_proto_msgTypes[11]
+	mi := &file_twg_v1_twg_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1662,7 +1946,7 @@ func (x *Cursor) String() string {
 func (*Cursor) ProtoMessage() {}
 
 func (x *Cursor) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[11]
+	mi := &file_twg_v1_twg_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1675,7 +1959,7 @@ func (x *Cursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cursor.ProtoReflect.Descriptor instead.
 func (*Cursor) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{11}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Cursor) GetStream() *Stream {
@@ -1709,7 +1993,7 @@ type Interval struct {
 
 func (x *Interval) Reset() {
 	*x = Interval{}
-	mi := &file_twg_v1_twg_proto_msgTypes[12]
+	mi := &file_twg_v1_twg_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1721,7 +2005,7 @@ func (x *Interval) String() string {
 func (*Interval) ProtoMessage() {}
 
 func (x *Interval) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[12]
+	mi := &file_twg_v1_twg_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1734,7 +2018,7 @@ func (x *Interval) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Interval.ProtoReflect.Descriptor instead.
 func (*Interval) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{12}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Interval) GetFrom() int64 {
@@ -1762,7 +2046,7 @@ type VoidInterval struct {
 
 func (x *VoidInterval) Reset() {
 	*x = VoidInterval{}
-	mi := &file_twg_v1_twg_proto_msgTypes[13]
+	mi := &file_twg_v1_twg_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1774,7 +2058,7 @@ func (x *VoidInterval) String() string {
 func (*VoidInterval) ProtoMessage() {}
 
 func (x *VoidInterval) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[13]
+	mi := &file_twg_v1_twg_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1787,7 +2071,7 @@ func (x *VoidInterval) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoidInterval.ProtoReflect.Descriptor instead.
 func (*VoidInterval) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{13}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *VoidInterval) GetFrom() int64 {
@@ -1827,7 +2111,7 @@ type Error struct {
 
 func (x *Error) Reset() {
 	*x = Error{}
-	mi := &file_twg_v1_twg_proto_msgTypes[14]
+	mi := &file_twg_v1_twg_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1839,7 +2123,7 @@ func (x *Error) String() string {
 func (*Error) ProtoMessage() {}
 
 func (x *Error) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[14]
+	mi := &file_twg_v1_twg_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1852,7 +2136,7 @@ func (x *Error) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Error.ProtoReflect.Descriptor instead.
 func (*Error) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{14}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Error) GetScope() ErrorScope {
@@ -1922,7 +2206,7 @@ type Limits struct {
 
 func (x *Limits) Reset() {
 	*x = Limits{}
-	mi := &file_twg_v1_twg_proto_msgTypes[15]
+	mi := &file_twg_v1_twg_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1934,7 +2218,7 @@ func (x *Limits) String() string {
 func (*Limits) ProtoMessage() {}
 
 func (x *Limits) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[15]
+	mi := &file_twg_v1_twg_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1947,7 +2231,7 @@ func (x *Limits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Limits.ProtoReflect.Descriptor instead.
 func (*Limits) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{15}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Limits) GetFrameRecords() int64 {
@@ -2004,7 +2288,7 @@ type Ping struct {
 
 func (x *Ping) Reset() {
 	*x = Ping{}
-	mi := &file_twg_v1_twg_proto_msgTypes[16]
+	mi := &file_twg_v1_twg_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2016,7 +2300,7 @@ func (x *Ping) String() string {
 func (*Ping) ProtoMessage() {}
 
 func (x *Ping) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[16]
+	mi := &file_twg_v1_twg_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2029,7 +2313,7 @@ func (x *Ping) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ping.ProtoReflect.Descriptor instead.
 func (*Ping) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{16}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Ping) GetNonce() uint64 {
@@ -2056,7 +2340,7 @@ type Pong struct {
 
 func (x *Pong) Reset() {
 	*x = Pong{}
-	mi := &file_twg_v1_twg_proto_msgTypes[17]
+	mi := &file_twg_v1_twg_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2068,7 +2352,7 @@ func (x *Pong) String() string {
 func (*Pong) ProtoMessage() {}
 
 func (x *Pong) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[17]
+	mi := &file_twg_v1_twg_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2081,7 +2365,7 @@ func (x *Pong) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pong.ProtoReflect.Descriptor instead.
 func (*Pong) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{17}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Pong) GetNonce() uint64 {
@@ -2119,7 +2403,7 @@ type SourceCommand struct {
 
 func (x *SourceCommand) Reset() {
 	*x = SourceCommand{}
-	mi := &file_twg_v1_twg_proto_msgTypes[18]
+	mi := &file_twg_v1_twg_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2131,7 +2415,7 @@ func (x *SourceCommand) String() string {
 func (*SourceCommand) ProtoMessage() {}
 
 func (x *SourceCommand) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[18]
+	mi := &file_twg_v1_twg_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2144,7 +2428,7 @@ func (x *SourceCommand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SourceCommand.ProtoReflect.Descriptor instead.
 func (*SourceCommand) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{18}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *SourceCommand) GetMsg() isSourceCommand_Msg {
@@ -2321,7 +2605,7 @@ type SourceEvent struct {
 
 func (x *SourceEvent) Reset() {
 	*x = SourceEvent{}
-	mi := &file_twg_v1_twg_proto_msgTypes[19]
+	mi := &file_twg_v1_twg_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2333,7 +2617,7 @@ func (x *SourceEvent) String() string {
 func (*SourceEvent) ProtoMessage() {}
 
 func (x *SourceEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[19]
+	mi := &file_twg_v1_twg_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2346,7 +2630,7 @@ func (x *SourceEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SourceEvent.ProtoReflect.Descriptor instead.
 func (*SourceEvent) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{19}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *SourceEvent) GetMsg() isSourceEvent_Msg {
@@ -2610,7 +2894,7 @@ type OpenSource struct {
 
 func (x *OpenSource) Reset() {
 	*x = OpenSource{}
-	mi := &file_twg_v1_twg_proto_msgTypes[20]
+	mi := &file_twg_v1_twg_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2622,7 +2906,7 @@ func (x *OpenSource) String() string {
 func (*OpenSource) ProtoMessage() {}
 
 func (x *OpenSource) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[20]
+	mi := &file_twg_v1_twg_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2635,7 +2919,7 @@ func (x *OpenSource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenSource.ProtoReflect.Descriptor instead.
 func (*OpenSource) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{20}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *OpenSource) GetLimits() *Limits {
@@ -2660,7 +2944,7 @@ type Opened struct {
 
 func (x *Opened) Reset() {
 	*x = Opened{}
-	mi := &file_twg_v1_twg_proto_msgTypes[21]
+	mi := &file_twg_v1_twg_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2672,7 +2956,7 @@ func (x *Opened) String() string {
 func (*Opened) ProtoMessage() {}
 
 func (x *Opened) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[21]
+	mi := &file_twg_v1_twg_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2685,7 +2969,7 @@ func (x *Opened) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Opened.ProtoReflect.Descriptor instead.
 func (*Opened) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{21}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{24}
 }
 
 // From host to source: bytes of frames that may be sent more. From sink to
@@ -2700,7 +2984,7 @@ type Credit struct {
 
 func (x *Credit) Reset() {
 	*x = Credit{}
-	mi := &file_twg_v1_twg_proto_msgTypes[22]
+	mi := &file_twg_v1_twg_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2712,7 +2996,7 @@ func (x *Credit) String() string {
 func (*Credit) ProtoMessage() {}
 
 func (x *Credit) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[22]
+	mi := &file_twg_v1_twg_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2725,7 +3009,7 @@ func (x *Credit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Credit.ProtoReflect.Descriptor instead.
 func (*Credit) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{22}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Credit) GetBytes() int64 {
@@ -2755,7 +3039,7 @@ type SourceBatch struct {
 
 func (x *SourceBatch) Reset() {
 	*x = SourceBatch{}
-	mi := &file_twg_v1_twg_proto_msgTypes[23]
+	mi := &file_twg_v1_twg_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2767,7 +3051,7 @@ func (x *SourceBatch) String() string {
 func (*SourceBatch) ProtoMessage() {}
 
 func (x *SourceBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[23]
+	mi := &file_twg_v1_twg_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2780,7 +3064,7 @@ func (x *SourceBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SourceBatch.ProtoReflect.Descriptor instead.
 func (*SourceBatch) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{23}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *SourceBatch) GetSpans() []*Span {
@@ -2813,7 +3097,7 @@ type Assigned struct {
 
 func (x *Assigned) Reset() {
 	*x = Assigned{}
-	mi := &file_twg_v1_twg_proto_msgTypes[24]
+	mi := &file_twg_v1_twg_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2825,7 +3109,7 @@ func (x *Assigned) String() string {
 func (*Assigned) ProtoMessage() {}
 
 func (x *Assigned) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[24]
+	mi := &file_twg_v1_twg_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2838,7 +3122,7 @@ func (x *Assigned) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Assigned.ProtoReflect.Descriptor instead.
 func (*Assigned) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{24}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Assigned) GetStreams() []*Assignment {
@@ -2865,7 +3149,7 @@ type Assignment struct {
 
 func (x *Assignment) Reset() {
 	*x = Assignment{}
-	mi := &file_twg_v1_twg_proto_msgTypes[25]
+	mi := &file_twg_v1_twg_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2877,7 +3161,7 @@ func (x *Assignment) String() string {
 func (*Assignment) ProtoMessage() {}
 
 func (x *Assignment) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[25]
+	mi := &file_twg_v1_twg_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2890,7 +3174,7 @@ func (x *Assignment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Assignment.ProtoReflect.Descriptor instead.
 func (*Assignment) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{25}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Assignment) GetStream() *Stream {
@@ -2945,7 +3229,7 @@ type Resolve struct {
 
 func (x *Resolve) Reset() {
 	*x = Resolve{}
-	mi := &file_twg_v1_twg_proto_msgTypes[26]
+	mi := &file_twg_v1_twg_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2957,7 +3241,7 @@ func (x *Resolve) String() string {
 func (*Resolve) ProtoMessage() {}
 
 func (x *Resolve) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[26]
+	mi := &file_twg_v1_twg_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2970,7 +3254,7 @@ func (x *Resolve) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Resolve.ProtoReflect.Descriptor instead.
 func (*Resolve) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{26}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Resolve) GetRequest() uint64 {
@@ -2998,7 +3282,7 @@ type Query struct {
 
 func (x *Query) Reset() {
 	*x = Query{}
-	mi := &file_twg_v1_twg_proto_msgTypes[27]
+	mi := &file_twg_v1_twg_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3010,7 +3294,7 @@ func (x *Query) String() string {
 func (*Query) ProtoMessage() {}
 
 func (x *Query) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[27]
+	mi := &file_twg_v1_twg_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3023,7 +3307,7 @@ func (x *Query) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Query.ProtoReflect.Descriptor instead.
 func (*Query) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{27}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Query) GetStream() *Stream {
@@ -3058,7 +3342,7 @@ type Resolved struct {
 
 func (x *Resolved) Reset() {
 	*x = Resolved{}
-	mi := &file_twg_v1_twg_proto_msgTypes[28]
+	mi := &file_twg_v1_twg_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3070,7 +3354,7 @@ func (x *Resolved) String() string {
 func (*Resolved) ProtoMessage() {}
 
 func (x *Resolved) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[28]
+	mi := &file_twg_v1_twg_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3083,7 +3367,7 @@ func (x *Resolved) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Resolved.ProtoReflect.Descriptor instead.
 func (*Resolved) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{28}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Resolved) GetRequest() uint64 {
@@ -3117,7 +3401,7 @@ type ResolvedPosition struct {
 
 func (x *ResolvedPosition) Reset() {
 	*x = ResolvedPosition{}
-	mi := &file_twg_v1_twg_proto_msgTypes[29]
+	mi := &file_twg_v1_twg_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3129,7 +3413,7 @@ func (x *ResolvedPosition) String() string {
 func (*ResolvedPosition) ProtoMessage() {}
 
 func (x *ResolvedPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[29]
+	mi := &file_twg_v1_twg_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3142,7 +3426,7 @@ func (x *ResolvedPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResolvedPosition.ProtoReflect.Descriptor instead.
 func (*ResolvedPosition) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{29}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *ResolvedPosition) GetStream() *Stream {
@@ -3169,7 +3453,7 @@ type Start struct {
 
 func (x *Start) Reset() {
 	*x = Start{}
-	mi := &file_twg_v1_twg_proto_msgTypes[30]
+	mi := &file_twg_v1_twg_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3181,7 +3465,7 @@ func (x *Start) String() string {
 func (*Start) ProtoMessage() {}
 
 func (x *Start) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[30]
+	mi := &file_twg_v1_twg_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3194,7 +3478,7 @@ func (x *Start) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Start.ProtoReflect.Descriptor instead.
 func (*Start) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{30}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Start) GetRequest() uint64 {
@@ -3228,7 +3512,7 @@ type StartRun struct {
 
 func (x *StartRun) Reset() {
 	*x = StartRun{}
-	mi := &file_twg_v1_twg_proto_msgTypes[31]
+	mi := &file_twg_v1_twg_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3240,7 +3524,7 @@ func (x *StartRun) String() string {
 func (*StartRun) ProtoMessage() {}
 
 func (x *StartRun) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[31]
+	mi := &file_twg_v1_twg_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3253,7 +3537,7 @@ func (x *StartRun) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StartRun.ProtoReflect.Descriptor instead.
 func (*StartRun) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{31}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *StartRun) GetStream() *Stream {
@@ -3308,7 +3592,7 @@ type Started struct {
 
 func (x *Started) Reset() {
 	*x = Started{}
-	mi := &file_twg_v1_twg_proto_msgTypes[32]
+	mi := &file_twg_v1_twg_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3320,7 +3604,7 @@ func (x *Started) String() string {
 func (*Started) ProtoMessage() {}
 
 func (x *Started) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[32]
+	mi := &file_twg_v1_twg_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3333,7 +3617,7 @@ func (x *Started) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Started.ProtoReflect.Descriptor instead.
 func (*Started) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{32}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Started) GetRequest() uint64 {
@@ -3360,7 +3644,7 @@ type Commit struct {
 
 func (x *Commit) Reset() {
 	*x = Commit{}
-	mi := &file_twg_v1_twg_proto_msgTypes[33]
+	mi := &file_twg_v1_twg_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3372,7 +3656,7 @@ func (x *Commit) String() string {
 func (*Commit) ProtoMessage() {}
 
 func (x *Commit) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[33]
+	mi := &file_twg_v1_twg_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3385,7 +3669,7 @@ func (x *Commit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Commit.ProtoReflect.Descriptor instead.
 func (*Commit) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{33}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Commit) GetRequest() uint64 {
@@ -3413,7 +3697,7 @@ type Mark struct {
 
 func (x *Mark) Reset() {
 	*x = Mark{}
-	mi := &file_twg_v1_twg_proto_msgTypes[34]
+	mi := &file_twg_v1_twg_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3425,7 +3709,7 @@ func (x *Mark) String() string {
 func (*Mark) ProtoMessage() {}
 
 func (x *Mark) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[34]
+	mi := &file_twg_v1_twg_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3438,7 +3722,7 @@ func (x *Mark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mark.ProtoReflect.Descriptor instead.
 func (*Mark) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{34}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Mark) GetStream() *Stream {
@@ -3473,7 +3757,7 @@ type Committed struct {
 
 func (x *Committed) Reset() {
 	*x = Committed{}
-	mi := &file_twg_v1_twg_proto_msgTypes[35]
+	mi := &file_twg_v1_twg_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3485,7 +3769,7 @@ func (x *Committed) String() string {
 func (*Committed) ProtoMessage() {}
 
 func (x *Committed) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[35]
+	mi := &file_twg_v1_twg_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3498,7 +3782,7 @@ func (x *Committed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Committed.ProtoReflect.Descriptor instead.
 func (*Committed) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{35}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Committed) GetRequest() uint64 {
@@ -3527,7 +3811,7 @@ type CommittedMark struct {
 
 func (x *CommittedMark) Reset() {
 	*x = CommittedMark{}
-	mi := &file_twg_v1_twg_proto_msgTypes[36]
+	mi := &file_twg_v1_twg_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3539,7 +3823,7 @@ func (x *CommittedMark) String() string {
 func (*CommittedMark) ProtoMessage() {}
 
 func (x *CommittedMark) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[36]
+	mi := &file_twg_v1_twg_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3552,7 +3836,7 @@ func (x *CommittedMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommittedMark.ProtoReflect.Descriptor instead.
 func (*CommittedMark) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{36}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *CommittedMark) GetStream() *Stream {
@@ -3593,7 +3877,7 @@ type Drop struct {
 
 func (x *Drop) Reset() {
 	*x = Drop{}
-	mi := &file_twg_v1_twg_proto_msgTypes[37]
+	mi := &file_twg_v1_twg_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3605,7 +3889,7 @@ func (x *Drop) String() string {
 func (*Drop) ProtoMessage() {}
 
 func (x *Drop) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[37]
+	mi := &file_twg_v1_twg_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3618,7 +3902,7 @@ func (x *Drop) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Drop.ProtoReflect.Descriptor instead.
 func (*Drop) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{37}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Drop) GetRequest() uint64 {
@@ -3645,7 +3929,7 @@ type Dropped struct {
 
 func (x *Dropped) Reset() {
 	*x = Dropped{}
-	mi := &file_twg_v1_twg_proto_msgTypes[38]
+	mi := &file_twg_v1_twg_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3657,7 +3941,7 @@ func (x *Dropped) String() string {
 func (*Dropped) ProtoMessage() {}
 
 func (x *Dropped) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[38]
+	mi := &file_twg_v1_twg_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3670,7 +3954,7 @@ func (x *Dropped) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dropped.ProtoReflect.Descriptor instead.
 func (*Dropped) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{38}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Dropped) GetRequest() uint64 {
@@ -3698,7 +3982,7 @@ type Revoking struct {
 
 func (x *Revoking) Reset() {
 	*x = Revoking{}
-	mi := &file_twg_v1_twg_proto_msgTypes[39]
+	mi := &file_twg_v1_twg_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3710,7 +3994,7 @@ func (x *Revoking) String() string {
 func (*Revoking) ProtoMessage() {}
 
 func (x *Revoking) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[39]
+	mi := &file_twg_v1_twg_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3723,7 +4007,7 @@ func (x *Revoking) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoking.ProtoReflect.Descriptor instead.
 func (*Revoking) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{39}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Revoking) GetRuns() []uint64 {
@@ -3749,7 +4033,7 @@ type Lost struct {
 
 func (x *Lost) Reset() {
 	*x = Lost{}
-	mi := &file_twg_v1_twg_proto_msgTypes[40]
+	mi := &file_twg_v1_twg_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3761,7 +4045,7 @@ func (x *Lost) String() string {
 func (*Lost) ProtoMessage() {}
 
 func (x *Lost) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[40]
+	mi := &file_twg_v1_twg_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3774,7 +4058,7 @@ func (x *Lost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lost.ProtoReflect.Descriptor instead.
 func (*Lost) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{40}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Lost) GetRuns() []uint64 {
@@ -3798,7 +4082,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_twg_v1_twg_proto_msgTypes[41]
+	mi := &file_twg_v1_twg_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3810,7 +4094,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[41]
+	mi := &file_twg_v1_twg_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3823,7 +4107,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{41}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Gap) GetStream() *Stream {
@@ -3879,7 +4163,7 @@ type Lag struct {
 
 func (x *Lag) Reset() {
 	*x = Lag{}
-	mi := &file_twg_v1_twg_proto_msgTypes[42]
+	mi := &file_twg_v1_twg_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3891,7 +4175,7 @@ func (x *Lag) String() string {
 func (*Lag) ProtoMessage() {}
 
 func (x *Lag) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[42]
+	mi := &file_twg_v1_twg_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3904,7 +4188,7 @@ func (x *Lag) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lag.ProtoReflect.Descriptor instead.
 func (*Lag) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{42}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Lag) GetStreams() []*StreamEnd {
@@ -3931,7 +4215,7 @@ type TopicStates struct {
 
 func (x *TopicStates) Reset() {
 	*x = TopicStates{}
-	mi := &file_twg_v1_twg_proto_msgTypes[43]
+	mi := &file_twg_v1_twg_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3943,7 +4227,7 @@ func (x *TopicStates) String() string {
 func (*TopicStates) ProtoMessage() {}
 
 func (x *TopicStates) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[43]
+	mi := &file_twg_v1_twg_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3956,7 +4240,7 @@ func (x *TopicStates) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TopicStates.ProtoReflect.Descriptor instead.
 func (*TopicStates) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{43}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *TopicStates) GetTopics() []*TopicState {
@@ -3978,7 +4262,7 @@ type TopicState struct {
 
 func (x *TopicState) Reset() {
 	*x = TopicState{}
-	mi := &file_twg_v1_twg_proto_msgTypes[44]
+	mi := &file_twg_v1_twg_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3990,7 +4274,7 @@ func (x *TopicState) String() string {
 func (*TopicState) ProtoMessage() {}
 
 func (x *TopicState) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[44]
+	mi := &file_twg_v1_twg_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4003,7 +4287,7 @@ func (x *TopicState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TopicState.ProtoReflect.Descriptor instead.
 func (*TopicState) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{44}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *TopicState) GetTopic() []byte {
@@ -4039,7 +4323,7 @@ type StreamEnd struct {
 
 func (x *StreamEnd) Reset() {
 	*x = StreamEnd{}
-	mi := &file_twg_v1_twg_proto_msgTypes[45]
+	mi := &file_twg_v1_twg_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4051,7 +4335,7 @@ func (x *StreamEnd) String() string {
 func (*StreamEnd) ProtoMessage() {}
 
 func (x *StreamEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[45]
+	mi := &file_twg_v1_twg_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4064,7 +4348,7 @@ func (x *StreamEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamEnd.ProtoReflect.Descriptor instead.
 func (*StreamEnd) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{45}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *StreamEnd) GetStream() *Stream {
@@ -4104,7 +4388,7 @@ type Ended struct {
 
 func (x *Ended) Reset() {
 	*x = Ended{}
-	mi := &file_twg_v1_twg_proto_msgTypes[46]
+	mi := &file_twg_v1_twg_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4116,7 +4400,7 @@ func (x *Ended) String() string {
 func (*Ended) ProtoMessage() {}
 
 func (x *Ended) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[46]
+	mi := &file_twg_v1_twg_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4129,7 +4413,7 @@ func (x *Ended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ended.ProtoReflect.Descriptor instead.
 func (*Ended) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{46}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Ended) GetRuns() []uint64 {
@@ -4150,7 +4434,7 @@ type Stop struct {
 
 func (x *Stop) Reset() {
 	*x = Stop{}
-	mi := &file_twg_v1_twg_proto_msgTypes[47]
+	mi := &file_twg_v1_twg_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4162,7 +4446,7 @@ func (x *Stop) String() string {
 func (*Stop) ProtoMessage() {}
 
 func (x *Stop) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[47]
+	mi := &file_twg_v1_twg_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4175,7 +4459,7 @@ func (x *Stop) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stop.ProtoReflect.Descriptor instead.
 func (*Stop) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{47}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Stop) GetDeadlineMs() int64 {
@@ -4193,7 +4477,7 @@ type Stopped struct {
 
 func (x *Stopped) Reset() {
 	*x = Stopped{}
-	mi := &file_twg_v1_twg_proto_msgTypes[48]
+	mi := &file_twg_v1_twg_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4205,7 +4489,7 @@ func (x *Stopped) String() string {
 func (*Stopped) ProtoMessage() {}
 
 func (x *Stopped) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[48]
+	mi := &file_twg_v1_twg_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4218,7 +4502,7 @@ func (x *Stopped) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stopped.ProtoReflect.Descriptor instead.
 func (*Stopped) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{48}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{51}
 }
 
 // Host to sink.
@@ -4239,7 +4523,7 @@ type SinkCommand struct {
 
 func (x *SinkCommand) Reset() {
 	*x = SinkCommand{}
-	mi := &file_twg_v1_twg_proto_msgTypes[49]
+	mi := &file_twg_v1_twg_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4251,7 +4535,7 @@ func (x *SinkCommand) String() string {
 func (*SinkCommand) ProtoMessage() {}
 
 func (x *SinkCommand) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[49]
+	mi := &file_twg_v1_twg_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4264,7 +4548,7 @@ func (x *SinkCommand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SinkCommand.ProtoReflect.Descriptor instead.
 func (*SinkCommand) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{49}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *SinkCommand) GetMsg() isSinkCommand_Msg {
@@ -4388,7 +4672,7 @@ type SinkEvent struct {
 
 func (x *SinkEvent) Reset() {
 	*x = SinkEvent{}
-	mi := &file_twg_v1_twg_proto_msgTypes[50]
+	mi := &file_twg_v1_twg_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4400,7 +4684,7 @@ func (x *SinkEvent) String() string {
 func (*SinkEvent) ProtoMessage() {}
 
 func (x *SinkEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[50]
+	mi := &file_twg_v1_twg_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4413,7 +4697,7 @@ func (x *SinkEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SinkEvent.ProtoReflect.Descriptor instead.
 func (*SinkEvent) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{50}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *SinkEvent) GetMsg() isSinkEvent_Msg {
@@ -4560,7 +4844,7 @@ type OpenSink struct {
 
 func (x *OpenSink) Reset() {
 	*x = OpenSink{}
-	mi := &file_twg_v1_twg_proto_msgTypes[51]
+	mi := &file_twg_v1_twg_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4572,7 +4856,7 @@ func (x *OpenSink) String() string {
 func (*OpenSink) ProtoMessage() {}
 
 func (x *OpenSink) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[51]
+	mi := &file_twg_v1_twg_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4585,7 +4869,7 @@ func (x *OpenSink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenSink.ProtoReflect.Descriptor instead.
 func (*OpenSink) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{51}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *OpenSink) GetSession() uint64 {
@@ -4634,7 +4918,10 @@ type SinkBatch struct {
 	// 16 bytes for each row of the payload.
 	Ids   []byte `protobuf:"bytes,6,opt,name=ids,proto3" json:"ids,omitempty"`
 	Shape Shape  `protobuf:"varint,7,opt,name=shape,proto3,enum=twg.v1.Shape" json:"shape,omitempty"`
-	// As SourceBatch.frame; for shape TABLE an Arrow IPC stream.
+	// With shape TABLE, and only then.
+	Typed *Typed `protobuf:"bytes,8,opt,name=typed,proto3" json:"typed,omitempty"`
+	// As SourceBatch.frame. With shape TABLE the frame is followed by one Arrow IPC
+	// stream for each of typed.tables.
 	Payload       []byte `protobuf:"bytes,15,opt,name=payload,proto3" json:"payload,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4642,7 +4929,7 @@ type SinkBatch struct {
 
 func (x *SinkBatch) Reset() {
 	*x = SinkBatch{}
-	mi := &file_twg_v1_twg_proto_msgTypes[52]
+	mi := &file_twg_v1_twg_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4654,7 +4941,7 @@ func (x *SinkBatch) String() string {
 func (*SinkBatch) ProtoMessage() {}
 
 func (x *SinkBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[52]
+	mi := &file_twg_v1_twg_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4667,7 +4954,7 @@ func (x *SinkBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SinkBatch.ProtoReflect.Descriptor instead.
 func (*SinkBatch) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{52}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *SinkBatch) GetSession() uint64 {
@@ -4719,9 +5006,404 @@ func (x *SinkBatch) GetShape() Shape {
 	return Shape_SHAPE_UNSPECIFIED
 }
 
+func (x *SinkBatch) GetTyped() *Typed {
+	if x != nil {
+		return x.Typed
+	}
+	return nil
+}
+
 func (x *SinkBatch) GetPayload() []byte {
 	if x != nil {
 		return x.Payload
+	}
+	return nil
+}
+
+// What the contracts made of a batch's records. With feature "table" only.
+type Typed struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Tables []*TableRows           `protobuf:"bytes,1,rep,name=tables,proto3" json:"tables,omitempty"`
+	// Ascending by row.
+	Refused []*Refusal `protobuf:"bytes,2,rep,name=refused,proto3" json:"refused,omitempty"`
+	// The frame has key, value and headers of all rows to take, not only of the
+	// refused ones.
+	Whole bool `protobuf:"varint,3,opt,name=whole,proto3" json:"whole,omitempty"`
+	// The sink keeps these records as refused, and is to replace their outcomes.
+	Retry         bool `protobuf:"varint,4,opt,name=retry,proto3" json:"retry,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Typed) Reset() {
+	*x = Typed{}
+	mi := &file_twg_v1_twg_proto_msgTypes[56]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Typed) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Typed) ProtoMessage() {}
+
+func (x *Typed) ProtoReflect() protoreflect.Message {
+	mi := &file_twg_v1_twg_proto_msgTypes[56]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Typed.ProtoReflect.Descriptor instead.
+func (*Typed) Descriptor() ([]byte, []int) {
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{56}
+}
+
+func (x *Typed) GetTables() []*TableRows {
+	if x != nil {
+		return x.Tables
+	}
+	return nil
+}
+
+func (x *Typed) GetRefused() []*Refusal {
+	if x != nil {
+		return x.Refused
+	}
+	return nil
+}
+
+func (x *Typed) GetWhole() bool {
+	if x != nil {
+		return x.Whole
+	}
+	return false
+}
+
+func (x *Typed) GetRetry() bool {
+	if x != nil {
+		return x.Retry
+	}
+	return false
+}
+
+type TableRows struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Contract string                 `protobuf:"bytes,1,opt,name=contract,proto3" json:"contract,omitempty"`
+	// The length of its Arrow IPC stream in the payload.
+	Length        uint32 `protobuf:"varint,2,opt,name=length,proto3" json:"length,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TableRows) Reset() {
+	*x = TableRows{}
+	mi := &file_twg_v1_twg_proto_msgTypes[57]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TableRows) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TableRows) ProtoMessage() {}
+
+func (x *TableRows) ProtoReflect() protoreflect.Message {
+	mi := &file_twg_v1_twg_proto_msgTypes[57]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TableRows.ProtoReflect.Descriptor instead.
+func (*TableRows) Descriptor() ([]byte, []int) {
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{57}
+}
+
+func (x *TableRows) GetContract() string {
+	if x != nil {
+		return x.Contract
+	}
+	return ""
+}
+
+func (x *TableRows) GetLength() uint32 {
+	if x != nil {
+		return x.Length
+	}
+	return 0
+}
+
+type Refusal struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Row           uint32                 `protobuf:"varint,1,opt,name=row,proto3" json:"row,omitempty"`
+	Contract      string                 `protobuf:"bytes,2,opt,name=contract,proto3" json:"contract,omitempty"`
+	Reason        string                 `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
+	Rule          string                 `protobuf:"bytes,4,opt,name=rule,proto3" json:"rule,omitempty"`
+	Detail        []byte                 `protobuf:"bytes,5,opt,name=detail,proto3" json:"detail,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Refusal) Reset() {
+	*x = Refusal{}
+	mi := &file_twg_v1_twg_proto_msgTypes[58]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Refusal) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Refusal) ProtoMessage() {}
+
+func (x *Refusal) ProtoReflect() protoreflect.Message {
+	mi := &file_twg_v1_twg_proto_msgTypes[58]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Refusal.ProtoReflect.Descriptor instead.
+func (*Refusal) Descriptor() ([]byte, []int) {
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{58}
+}
+
+func (x *Refusal) GetRow() uint32 {
+	if x != nil {
+		return x.Row
+	}
+	return 0
+}
+
+func (x *Refusal) GetContract() string {
+	if x != nil {
+		return x.Contract
+	}
+	return ""
+}
+
+func (x *Refusal) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *Refusal) GetRule() string {
+	if x != nil {
+		return x.Rule
+	}
+	return ""
+}
+
+func (x *Refusal) GetDetail() []byte {
+	if x != nil {
+		return x.Detail
+	}
+	return nil
+}
+
+// An empty field matches all.
+type ListRefusedRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	Contract      string                 `protobuf:"bytes,2,opt,name=contract,proto3" json:"contract,omitempty"`
+	Topic         []byte                 `protobuf:"bytes,3,opt,name=topic,proto3" json:"topic,omitempty"`
+	Reason        string                 `protobuf:"bytes,4,opt,name=reason,proto3" json:"reason,omitempty"`
+	Rule          string                 `protobuf:"bytes,5,opt,name=rule,proto3" json:"rule,omitempty"`
+	SinceUs       int64                  `protobuf:"varint,6,opt,name=since_us,json=sinceUs,proto3" json:"since_us,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListRefusedRequest) Reset() {
+	*x = ListRefusedRequest{}
+	mi := &file_twg_v1_twg_proto_msgTypes[59]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListRefusedRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListRefusedRequest) ProtoMessage() {}
+
+func (x *ListRefusedRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_twg_v1_twg_proto_msgTypes[59]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListRefusedRequest.ProtoReflect.Descriptor instead.
+func (*ListRefusedRequest) Descriptor() ([]byte, []int) {
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{59}
+}
+
+func (x *ListRefusedRequest) GetId() []byte {
+	if x != nil {
+		return x.Id
+	}
+	return nil
+}
+
+func (x *ListRefusedRequest) GetContract() string {
+	if x != nil {
+		return x.Contract
+	}
+	return ""
+}
+
+func (x *ListRefusedRequest) GetTopic() []byte {
+	if x != nil {
+		return x.Topic
+	}
+	return nil
+}
+
+func (x *ListRefusedRequest) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *ListRefusedRequest) GetRule() string {
+	if x != nil {
+		return x.Rule
+	}
+	return ""
+}
+
+func (x *ListRefusedRequest) GetSinceUs() int64 {
+	if x != nil {
+		return x.SinceUs
+	}
+	return 0
+}
+
+type RefusedRecord struct {
+	state       protoimpl.MessageState `protogen:"open.v1"`
+	Id          []byte                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	RefusedAtUs int64                  `protobuf:"varint,2,opt,name=refused_at_us,json=refusedAtUs,proto3" json:"refused_at_us,omitempty"`
+	Contract    string                 `protobuf:"bytes,3,opt,name=contract,proto3" json:"contract,omitempty"`
+	Version     string                 `protobuf:"bytes,4,opt,name=version,proto3" json:"version,omitempty"`
+	Reason      string                 `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
+	Rule        string                 `protobuf:"bytes,6,opt,name=rule,proto3" json:"rule,omitempty"`
+	Detail      string                 `protobuf:"bytes,7,opt,name=detail,proto3" json:"detail,omitempty"`
+	// A frame of this one record.
+	Frame         []byte `protobuf:"bytes,15,opt,name=frame,proto3" json:"frame,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RefusedRecord) Reset() {
+	*x = RefusedRecord{}
+	mi := &file_twg_v1_twg_proto_msgTypes[60]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RefusedRecord) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RefusedRecord) ProtoMessage() {}
+
+func (x *RefusedRecord) ProtoReflect() protoreflect.Message {
+	mi := &file_twg_v1_twg_proto_msgTypes[60]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RefusedRecord.ProtoReflect.Descriptor instead.
+func (*RefusedRecord) Descriptor() ([]byte, []int) {
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{60}
+}
+
+func (x *RefusedRecord) GetId() []byte {
+	if x != nil {
+		return x.Id
+	}
+	return nil
+}
+
+func (x *RefusedRecord) GetRefusedAtUs() int64 {
+	if x != nil {
+		return x.RefusedAtUs
+	}
+	return 0
+}
+
+func (x *RefusedRecord) GetContract() string {
+	if x != nil {
+		return x.Contract
+	}
+	return ""
+}
+
+func (x *RefusedRecord) GetVersion() string {
+	if x != nil {
+		return x.Version
+	}
+	return ""
+}
+
+func (x *RefusedRecord) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *RefusedRecord) GetRule() string {
+	if x != nil {
+		return x.Rule
+	}
+	return ""
+}
+
+func (x *RefusedRecord) GetDetail() string {
+	if x != nil {
+		return x.Detail
+	}
+	return ""
+}
+
+func (x *RefusedRecord) GetFrame() []byte {
+	if x != nil {
+		return x.Frame
 	}
 	return nil
 }
@@ -4736,7 +5418,7 @@ type RowRange struct {
 
 func (x *RowRange) Reset() {
 	*x = RowRange{}
-	mi := &file_twg_v1_twg_proto_msgTypes[53]
+	mi := &file_twg_v1_twg_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4748,7 +5430,7 @@ func (x *RowRange) String() string {
 func (*RowRange) ProtoMessage() {}
 
 func (x *RowRange) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[53]
+	mi := &file_twg_v1_twg_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4761,7 +5443,7 @@ func (x *RowRange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RowRange.ProtoReflect.Descriptor instead.
 func (*RowRange) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{53}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *RowRange) GetFrom() uint32 {
@@ -4787,7 +5469,7 @@ type Flush struct {
 
 func (x *Flush) Reset() {
 	*x = Flush{}
-	mi := &file_twg_v1_twg_proto_msgTypes[54]
+	mi := &file_twg_v1_twg_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4799,7 +5481,7 @@ func (x *Flush) String() string {
 func (*Flush) ProtoMessage() {}
 
 func (x *Flush) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[54]
+	mi := &file_twg_v1_twg_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4812,7 +5494,7 @@ func (x *Flush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Flush.ProtoReflect.Descriptor instead.
 func (*Flush) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{54}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Flush) GetSeq() uint64 {
@@ -4834,7 +5516,7 @@ type Flushed struct {
 
 func (x *Flushed) Reset() {
 	*x = Flushed{}
-	mi := &file_twg_v1_twg_proto_msgTypes[55]
+	mi := &file_twg_v1_twg_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4846,7 +5528,7 @@ func (x *Flushed) String() string {
 func (*Flushed) ProtoMessage() {}
 
 func (x *Flushed) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[55]
+	mi := &file_twg_v1_twg_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4859,7 +5541,7 @@ func (x *Flushed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Flushed.ProtoReflect.Descriptor instead.
 func (*Flushed) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{55}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Flushed) GetSession() uint64 {
@@ -4887,7 +5569,7 @@ type Receipt struct {
 
 func (x *Receipt) Reset() {
 	*x = Receipt{}
-	mi := &file_twg_v1_twg_proto_msgTypes[56]
+	mi := &file_twg_v1_twg_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4899,7 +5581,7 @@ func (x *Receipt) String() string {
 func (*Receipt) ProtoMessage() {}
 
 func (x *Receipt) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[56]
+	mi := &file_twg_v1_twg_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4912,7 +5594,7 @@ func (x *Receipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipt.ProtoReflect.Descriptor instead.
 func (*Receipt) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{56}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Receipt) GetSession() uint64 {
@@ -4941,18 +5623,21 @@ type Outcome struct {
 	// Which of the batch's spans, from 0.
 	Span uint32 `protobuf:"varint,1,opt,name=span,proto3" json:"span,omitempty"`
 	// A part of the span, where it is answered in parts; both 0: all of it.
-	From          int64          `protobuf:"varint,2,opt,name=from,proto3" json:"from,omitempty"`
-	Next          int64          `protobuf:"varint,3,opt,name=next,proto3" json:"next,omitempty"`
-	Kind          OutcomeKind    `protobuf:"varint,4,opt,name=kind,proto3,enum=twg.v1.OutcomeKind" json:"kind,omitempty"`
-	Rejected      []*RejectedRow `protobuf:"bytes,5,rep,name=rejected,proto3" json:"rejected,omitempty"`
-	Reason        string         `protobuf:"bytes,6,opt,name=reason,proto3" json:"reason,omitempty"`
+	From     int64          `protobuf:"varint,2,opt,name=from,proto3" json:"from,omitempty"`
+	Next     int64          `protobuf:"varint,3,opt,name=next,proto3" json:"next,omitempty"`
+	Kind     OutcomeKind    `protobuf:"varint,4,opt,name=kind,proto3,enum=twg.v1.OutcomeKind" json:"kind,omitempty"`
+	Rejected []*RejectedRow `protobuf:"bytes,5,rep,name=rejected,proto3" json:"rejected,omitempty"`
+	Reason   string         `protobuf:"bytes,6,opt,name=reason,proto3" json:"reason,omitempty"`
+	// Positions of clean rows that a typed sink's table refused, and that the sink
+	// keeps as refused. With DURABLE or WRITTEN only.
+	Kept          []int64 `protobuf:"varint,7,rep,packed,name=kept,proto3" json:"kept,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Outcome) Reset() {
 	*x = Outcome{}
-	mi := &file_twg_v1_twg_proto_msgTypes[57]
+	mi := &file_twg_v1_twg_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4964,7 +5649,7 @@ func (x *Outcome) String() string {
 func (*Outcome) ProtoMessage() {}
 
 func (x *Outcome) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[57]
+	mi := &file_twg_v1_twg_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4977,7 +5662,7 @@ func (x *Outcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outcome.ProtoReflect.Descriptor instead.
 func (*Outcome) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{57}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Outcome) GetSpan() uint32 {
@@ -5022,6 +5707,13 @@ func (x *Outcome) GetReason() string {
 	return ""
 }
 
+func (x *Outcome) GetKept() []int64 {
+	if x != nil {
+		return x.Kept
+	}
+	return nil
+}
+
 type RejectedRow struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Position      int64                  `protobuf:"varint,1,opt,name=position,proto3" json:"position,omitempty"`
@@ -5033,7 +5725,7 @@ type RejectedRow struct {
 
 func (x *RejectedRow) Reset() {
 	*x = RejectedRow{}
-	mi := &file_twg_v1_twg_proto_msgTypes[58]
+	mi := &file_twg_v1_twg_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5045,7 +5737,7 @@ func (x *RejectedRow) String() string {
 func (*RejectedRow) ProtoMessage() {}
 
 func (x *RejectedRow) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[58]
+	mi := &file_twg_v1_twg_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5058,7 +5750,7 @@ func (x *RejectedRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RejectedRow.ProtoReflect.Descriptor instead.
 func (*RejectedRow) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{58}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *RejectedRow) GetPosition() int64 {
@@ -5094,7 +5786,7 @@ type ReplayRequest struct {
 
 func (x *ReplayRequest) Reset() {
 	*x = ReplayRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[59]
+	mi := &file_twg_v1_twg_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5106,7 +5798,7 @@ func (x *ReplayRequest) String() string {
 func (*ReplayRequest) ProtoMessage() {}
 
 func (x *ReplayRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[59]
+	mi := &file_twg_v1_twg_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5119,7 +5811,7 @@ func (x *ReplayRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayRequest.ProtoReflect.Descriptor instead.
 func (*ReplayRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{59}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *ReplayRequest) GetStream() *Stream {
@@ -5164,7 +5856,7 @@ type ReplayEvent struct {
 
 func (x *ReplayEvent) Reset() {
 	*x = ReplayEvent{}
-	mi := &file_twg_v1_twg_proto_msgTypes[60]
+	mi := &file_twg_v1_twg_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5176,7 +5868,7 @@ func (x *ReplayEvent) String() string {
 func (*ReplayEvent) ProtoMessage() {}
 
 func (x *ReplayEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[60]
+	mi := &file_twg_v1_twg_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5189,7 +5881,7 @@ func (x *ReplayEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayEvent.ProtoReflect.Descriptor instead.
 func (*ReplayEvent) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{60}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *ReplayEvent) GetMsg() isReplayEvent_Msg {
@@ -5259,7 +5951,7 @@ type ReplayBatch struct {
 
 func (x *ReplayBatch) Reset() {
 	*x = ReplayBatch{}
-	mi := &file_twg_v1_twg_proto_msgTypes[61]
+	mi := &file_twg_v1_twg_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5271,7 +5963,7 @@ func (x *ReplayBatch) String() string {
 func (*ReplayBatch) ProtoMessage() {}
 
 func (x *ReplayBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[61]
+	mi := &file_twg_v1_twg_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5284,7 +5976,7 @@ func (x *ReplayBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayBatch.ProtoReflect.Descriptor instead.
 func (*ReplayBatch) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{61}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *ReplayBatch) GetSpans() []*Span {
@@ -5318,7 +6010,7 @@ type ReplayDone struct {
 
 func (x *ReplayDone) Reset() {
 	*x = ReplayDone{}
-	mi := &file_twg_v1_twg_proto_msgTypes[62]
+	mi := &file_twg_v1_twg_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5330,7 +6022,7 @@ func (x *ReplayDone) String() string {
 func (*ReplayDone) ProtoMessage() {}
 
 func (x *ReplayDone) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[62]
+	mi := &file_twg_v1_twg_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5343,7 +6035,7 @@ func (x *ReplayDone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayDone.ProtoReflect.Descriptor instead.
 func (*ReplayDone) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{62}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *ReplayDone) GetRead() []*Span {
@@ -5363,7 +6055,7 @@ type AcquireRequest struct {
 
 func (x *AcquireRequest) Reset() {
 	*x = AcquireRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[63]
+	mi := &file_twg_v1_twg_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5375,7 +6067,7 @@ func (x *AcquireRequest) String() string {
 func (*AcquireRequest) ProtoMessage() {}
 
 func (x *AcquireRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[63]
+	mi := &file_twg_v1_twg_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5388,7 +6080,7 @@ func (x *AcquireRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AcquireRequest.ProtoReflect.Descriptor instead.
 func (*AcquireRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{63}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *AcquireRequest) GetOwner() string {
@@ -5414,7 +6106,7 @@ type AcquireResponse struct {
 
 func (x *AcquireResponse) Reset() {
 	*x = AcquireResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[64]
+	mi := &file_twg_v1_twg_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5426,7 +6118,7 @@ func (x *AcquireResponse) String() string {
 func (*AcquireResponse) ProtoMessage() {}
 
 func (x *AcquireResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[64]
+	mi := &file_twg_v1_twg_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5439,7 +6131,7 @@ func (x *AcquireResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AcquireResponse.ProtoReflect.Descriptor instead.
 func (*AcquireResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{64}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *AcquireResponse) GetStreams() []*AcquiredEpoch {
@@ -5460,7 +6152,7 @@ type AcquiredEpoch struct {
 
 func (x *AcquiredEpoch) Reset() {
 	*x = AcquiredEpoch{}
-	mi := &file_twg_v1_twg_proto_msgTypes[65]
+	mi := &file_twg_v1_twg_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5472,7 +6164,7 @@ func (x *AcquiredEpoch) String() string {
 func (*AcquiredEpoch) ProtoMessage() {}
 
 func (x *AcquiredEpoch) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[65]
+	mi := &file_twg_v1_twg_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5485,7 +6177,7 @@ func (x *AcquiredEpoch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AcquiredEpoch.ProtoReflect.Descriptor instead.
 func (*AcquiredEpoch) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{65}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *AcquiredEpoch) GetStream() *Stream {
@@ -5519,7 +6211,7 @@ type CoverageRequest struct {
 
 func (x *CoverageRequest) Reset() {
 	*x = CoverageRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[66]
+	mi := &file_twg_v1_twg_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5531,7 +6223,7 @@ func (x *CoverageRequest) String() string {
 func (*CoverageRequest) ProtoMessage() {}
 
 func (x *CoverageRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[66]
+	mi := &file_twg_v1_twg_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5544,7 +6236,7 @@ func (x *CoverageRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageRequest.ProtoReflect.Descriptor instead.
 func (*CoverageRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{66}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *CoverageRequest) GetLane() string {
@@ -5570,7 +6262,7 @@ type CoverageResponse struct {
 
 func (x *CoverageResponse) Reset() {
 	*x = CoverageResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[67]
+	mi := &file_twg_v1_twg_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5582,7 +6274,7 @@ func (x *CoverageResponse) String() string {
 func (*CoverageResponse) ProtoMessage() {}
 
 func (x *CoverageResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[67]
+	mi := &file_twg_v1_twg_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5595,7 +6287,7 @@ func (x *CoverageResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageResponse.ProtoReflect.Descriptor instead.
 func (*CoverageResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{67}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *CoverageResponse) GetStreams() []*StreamCoverage {
@@ -5617,7 +6309,7 @@ type StreamCoverage struct {
 
 func (x *StreamCoverage) Reset() {
 	*x = StreamCoverage{}
-	mi := &file_twg_v1_twg_proto_msgTypes[68]
+	mi := &file_twg_v1_twg_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5629,7 +6321,7 @@ func (x *StreamCoverage) String() string {
 func (*StreamCoverage) ProtoMessage() {}
 
 func (x *StreamCoverage) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[68]
+	mi := &file_twg_v1_twg_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5642,7 +6334,7 @@ func (x *StreamCoverage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamCoverage.ProtoReflect.Descriptor instead.
 func (*StreamCoverage) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{68}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *StreamCoverage) GetStream() *Stream {
@@ -5682,7 +6374,7 @@ type CursorsRequest struct {
 
 func (x *CursorsRequest) Reset() {
 	*x = CursorsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[69]
+	mi := &file_twg_v1_twg_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5694,7 +6386,7 @@ func (x *CursorsRequest) String() string {
 func (*CursorsRequest) ProtoMessage() {}
 
 func (x *CursorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[69]
+	mi := &file_twg_v1_twg_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5707,7 +6399,7 @@ func (x *CursorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CursorsRequest.ProtoReflect.Descriptor instead.
 func (*CursorsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{69}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *CursorsRequest) GetStreams() []*Stream {
@@ -5726,7 +6418,7 @@ type CursorsResponse struct {
 
 func (x *CursorsResponse) Reset() {
 	*x = CursorsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[70]
+	mi := &file_twg_v1_twg_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5738,7 +6430,7 @@ func (x *CursorsResponse) String() string {
 func (*CursorsResponse) ProtoMessage() {}
 
 func (x *CursorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[70]
+	mi := &file_twg_v1_twg_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5751,7 +6443,7 @@ func (x *CursorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CursorsResponse.ProtoReflect.Descriptor instead.
 func (*CursorsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{70}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *CursorsResponse) GetCursors() []*Cursor {
@@ -5771,7 +6463,7 @@ type RecordRequest struct {
 
 func (x *RecordRequest) Reset() {
 	*x = RecordRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[71]
+	mi := &file_twg_v1_twg_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5783,7 +6475,7 @@ func (x *RecordRequest) String() string {
 func (*RecordRequest) ProtoMessage() {}
 
 func (x *RecordRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[71]
+	mi := &file_twg_v1_twg_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5796,7 +6488,7 @@ func (x *RecordRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordRequest.ProtoReflect.Descriptor instead.
 func (*RecordRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{71}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *RecordRequest) GetLane() string {
@@ -5831,7 +6523,7 @@ type CoverageRecord struct {
 
 func (x *CoverageRecord) Reset() {
 	*x = CoverageRecord{}
-	mi := &file_twg_v1_twg_proto_msgTypes[72]
+	mi := &file_twg_v1_twg_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5843,7 +6535,7 @@ func (x *CoverageRecord) String() string {
 func (*CoverageRecord) ProtoMessage() {}
 
 func (x *CoverageRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[72]
+	mi := &file_twg_v1_twg_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5856,7 +6548,7 @@ func (x *CoverageRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageRecord.ProtoReflect.Descriptor instead.
 func (*CoverageRecord) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{72}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *CoverageRecord) GetStream() *Stream {
@@ -5916,7 +6608,7 @@ type RecordResponse struct {
 
 func (x *RecordResponse) Reset() {
 	*x = RecordResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[73]
+	mi := &file_twg_v1_twg_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5928,7 +6620,7 @@ func (x *RecordResponse) String() string {
 func (*RecordResponse) ProtoMessage() {}
 
 func (x *RecordResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[73]
+	mi := &file_twg_v1_twg_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5941,7 +6633,7 @@ func (x *RecordResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordResponse.ProtoReflect.Descriptor instead.
 func (*RecordResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{73}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{81}
 }
 
 type FloorsRequest struct {
@@ -5954,7 +6646,7 @@ type FloorsRequest struct {
 
 func (x *FloorsRequest) Reset() {
 	*x = FloorsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[74]
+	mi := &file_twg_v1_twg_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5966,7 +6658,7 @@ func (x *FloorsRequest) String() string {
 func (*FloorsRequest) ProtoMessage() {}
 
 func (x *FloorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[74]
+	mi := &file_twg_v1_twg_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5979,7 +6671,7 @@ func (x *FloorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FloorsRequest.ProtoReflect.Descriptor instead.
 func (*FloorsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{74}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *FloorsRequest) GetLane() string {
@@ -6005,7 +6697,7 @@ type FloorsResponse struct {
 
 func (x *FloorsResponse) Reset() {
 	*x = FloorsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[75]
+	mi := &file_twg_v1_twg_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6017,7 +6709,7 @@ func (x *FloorsResponse) String() string {
 func (*FloorsResponse) ProtoMessage() {}
 
 func (x *FloorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[75]
+	mi := &file_twg_v1_twg_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6030,7 +6722,7 @@ func (x *FloorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FloorsResponse.ProtoReflect.Descriptor instead.
 func (*FloorsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{75}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *FloorsResponse) GetStreams() []*StreamFloors {
@@ -6051,7 +6743,7 @@ type StreamFloors struct {
 
 func (x *StreamFloors) Reset() {
 	*x = StreamFloors{}
-	mi := &file_twg_v1_twg_proto_msgTypes[76]
+	mi := &file_twg_v1_twg_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6063,7 +6755,7 @@ func (x *StreamFloors) String() string {
 func (*StreamFloors) ProtoMessage() {}
 
 func (x *StreamFloors) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[76]
+	mi := &file_twg_v1_twg_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6076,7 +6768,7 @@ func (x *StreamFloors) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamFloors.ProtoReflect.Descriptor instead.
 func (*StreamFloors) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{76}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *StreamFloors) GetStream() *Stream {
@@ -6122,7 +6814,7 @@ type RecoveryWindow struct {
 
 func (x *RecoveryWindow) Reset() {
 	*x = RecoveryWindow{}
-	mi := &file_twg_v1_twg_proto_msgTypes[77]
+	mi := &file_twg_v1_twg_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6134,7 +6826,7 @@ func (x *RecoveryWindow) String() string {
 func (*RecoveryWindow) ProtoMessage() {}
 
 func (x *RecoveryWindow) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[77]
+	mi := &file_twg_v1_twg_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6147,7 +6839,7 @@ func (x *RecoveryWindow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecoveryWindow.ProtoReflect.Descriptor instead.
 func (*RecoveryWindow) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{77}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *RecoveryWindow) GetId() uint64 {
@@ -6238,7 +6930,7 @@ type WindowsRequest struct {
 
 func (x *WindowsRequest) Reset() {
 	*x = WindowsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[78]
+	mi := &file_twg_v1_twg_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6250,7 +6942,7 @@ func (x *WindowsRequest) String() string {
 func (*WindowsRequest) ProtoMessage() {}
 
 func (x *WindowsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[78]
+	mi := &file_twg_v1_twg_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6263,7 +6955,7 @@ func (x *WindowsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WindowsRequest.ProtoReflect.Descriptor instead.
 func (*WindowsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{78}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *WindowsRequest) GetLane() string {
@@ -6289,7 +6981,7 @@ type WindowsResponse struct {
 
 func (x *WindowsResponse) Reset() {
 	*x = WindowsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[79]
+	mi := &file_twg_v1_twg_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6301,7 +6993,7 @@ func (x *WindowsResponse) String() string {
 func (*WindowsResponse) ProtoMessage() {}
 
 func (x *WindowsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[79]
+	mi := &file_twg_v1_twg_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6314,7 +7006,7 @@ func (x *WindowsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WindowsResponse.ProtoReflect.Descriptor instead.
 func (*WindowsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{79}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *WindowsResponse) GetWindows() []*RecoveryWindow {
@@ -6334,7 +7026,7 @@ type PlanWindowsRequest struct {
 
 func (x *PlanWindowsRequest) Reset() {
 	*x = PlanWindowsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[80]
+	mi := &file_twg_v1_twg_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6346,7 +7038,7 @@ func (x *PlanWindowsRequest) String() string {
 func (*PlanWindowsRequest) ProtoMessage() {}
 
 func (x *PlanWindowsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[80]
+	mi := &file_twg_v1_twg_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6359,7 +7051,7 @@ func (x *PlanWindowsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanWindowsRequest.ProtoReflect.Descriptor instead.
 func (*PlanWindowsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{80}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *PlanWindowsRequest) GetLane() string {
@@ -6386,7 +7078,7 @@ type PlanWindowsResponse struct {
 
 func (x *PlanWindowsResponse) Reset() {
 	*x = PlanWindowsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[81]
+	mi := &file_twg_v1_twg_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6398,7 +7090,7 @@ func (x *PlanWindowsResponse) String() string {
 func (*PlanWindowsResponse) ProtoMessage() {}
 
 func (x *PlanWindowsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[81]
+	mi := &file_twg_v1_twg_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6411,7 +7103,7 @@ func (x *PlanWindowsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanWindowsResponse.ProtoReflect.Descriptor instead.
 func (*PlanWindowsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{81}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *PlanWindowsResponse) GetInserted() []*RecoveryWindow {
@@ -6435,7 +7127,7 @@ type ClaimWindowRequest struct {
 
 func (x *ClaimWindowRequest) Reset() {
 	*x = ClaimWindowRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[82]
+	mi := &file_twg_v1_twg_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6447,7 +7139,7 @@ func (x *ClaimWindowRequest) String() string {
 func (*ClaimWindowRequest) ProtoMessage() {}
 
 func (x *ClaimWindowRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[82]
+	mi := &file_twg_v1_twg_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6460,7 +7152,7 @@ func (x *ClaimWindowRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimWindowRequest.ProtoReflect.Descriptor instead.
 func (*ClaimWindowRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{82}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *ClaimWindowRequest) GetLane() string {
@@ -6507,7 +7199,7 @@ type ClaimWindowResponse struct {
 
 func (x *ClaimWindowResponse) Reset() {
 	*x = ClaimWindowResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[83]
+	mi := &file_twg_v1_twg_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6519,7 +7211,7 @@ func (x *ClaimWindowResponse) String() string {
 func (*ClaimWindowResponse) ProtoMessage() {}
 
 func (x *ClaimWindowResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[83]
+	mi := &file_twg_v1_twg_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6532,7 +7224,7 @@ func (x *ClaimWindowResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimWindowResponse.ProtoReflect.Descriptor instead.
 func (*ClaimWindowResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{83}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *ClaimWindowResponse) GetWindow() *RecoveryWindow {
@@ -6553,7 +7245,7 @@ type RenewWindowRequest struct {
 
 func (x *RenewWindowRequest) Reset() {
 	*x = RenewWindowRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[84]
+	mi := &file_twg_v1_twg_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6565,7 +7257,7 @@ func (x *RenewWindowRequest) String() string {
 func (*RenewWindowRequest) ProtoMessage() {}
 
 func (x *RenewWindowRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[84]
+	mi := &file_twg_v1_twg_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6578,7 +7270,7 @@ func (x *RenewWindowRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewWindowRequest.ProtoReflect.Descriptor instead.
 func (*RenewWindowRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{84}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *RenewWindowRequest) GetId() uint64 {
@@ -6611,7 +7303,7 @@ type RenewWindowResponse struct {
 
 func (x *RenewWindowResponse) Reset() {
 	*x = RenewWindowResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[85]
+	mi := &file_twg_v1_twg_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6623,7 +7315,7 @@ func (x *RenewWindowResponse) String() string {
 func (*RenewWindowResponse) ProtoMessage() {}
 
 func (x *RenewWindowResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[85]
+	mi := &file_twg_v1_twg_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6636,7 +7328,7 @@ func (x *RenewWindowResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewWindowResponse.ProtoReflect.Descriptor instead.
 func (*RenewWindowResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{85}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *RenewWindowResponse) GetLeaseVersion() uint64 {
@@ -6662,7 +7354,7 @@ type CompleteWindowRequest struct {
 
 func (x *CompleteWindowRequest) Reset() {
 	*x = CompleteWindowRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[86]
+	mi := &file_twg_v1_twg_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6674,7 +7366,7 @@ func (x *CompleteWindowRequest) String() string {
 func (*CompleteWindowRequest) ProtoMessage() {}
 
 func (x *CompleteWindowRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[86]
+	mi := &file_twg_v1_twg_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6687,7 +7379,7 @@ func (x *CompleteWindowRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompleteWindowRequest.ProtoReflect.Descriptor instead.
 func (*CompleteWindowRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{86}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *CompleteWindowRequest) GetId() uint64 {
@@ -6733,7 +7425,7 @@ type CompleteWindowResponse struct {
 
 func (x *CompleteWindowResponse) Reset() {
 	*x = CompleteWindowResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[87]
+	mi := &file_twg_v1_twg_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6745,7 +7437,7 @@ func (x *CompleteWindowResponse) String() string {
 func (*CompleteWindowResponse) ProtoMessage() {}
 
 func (x *CompleteWindowResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[87]
+	mi := &file_twg_v1_twg_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6758,7 +7450,7 @@ func (x *CompleteWindowResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompleteWindowResponse.ProtoReflect.Descriptor instead.
 func (*CompleteWindowResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{87}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{95}
 }
 
 type StreamsRequest struct {
@@ -6769,7 +7461,7 @@ type StreamsRequest struct {
 
 func (x *StreamsRequest) Reset() {
 	*x = StreamsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[88]
+	mi := &file_twg_v1_twg_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6781,7 +7473,7 @@ func (x *StreamsRequest) String() string {
 func (*StreamsRequest) ProtoMessage() {}
 
 func (x *StreamsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[88]
+	mi := &file_twg_v1_twg_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6794,7 +7486,7 @@ func (x *StreamsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamsRequest.ProtoReflect.Descriptor instead.
 func (*StreamsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{88}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{96}
 }
 
 // Every stream that the store has an epoch or coverage of, in any lane.
@@ -6807,7 +7499,7 @@ type StreamsResponse struct {
 
 func (x *StreamsResponse) Reset() {
 	*x = StreamsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[89]
+	mi := &file_twg_v1_twg_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6819,7 +7511,7 @@ func (x *StreamsResponse) String() string {
 func (*StreamsResponse) ProtoMessage() {}
 
 func (x *StreamsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[89]
+	mi := &file_twg_v1_twg_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6832,7 +7524,7 @@ func (x *StreamsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamsResponse.ProtoReflect.Descriptor instead.
 func (*StreamsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{89}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *StreamsResponse) GetStreams() []*Stream {
@@ -6855,7 +7547,7 @@ type PruneRequest struct {
 
 func (x *PruneRequest) Reset() {
 	*x = PruneRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[90]
+	mi := &file_twg_v1_twg_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6867,7 +7559,7 @@ func (x *PruneRequest) String() string {
 func (*PruneRequest) ProtoMessage() {}
 
 func (x *PruneRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[90]
+	mi := &file_twg_v1_twg_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6880,7 +7572,7 @@ func (x *PruneRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PruneRequest.ProtoReflect.Descriptor instead.
 func (*PruneRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{90}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *PruneRequest) GetStreams() []*PruneStream {
@@ -6911,7 +7603,7 @@ type PruneStream struct {
 
 func (x *PruneStream) Reset() {
 	*x = PruneStream{}
-	mi := &file_twg_v1_twg_proto_msgTypes[91]
+	mi := &file_twg_v1_twg_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6923,7 +7615,7 @@ func (x *PruneStream) String() string {
 func (*PruneStream) ProtoMessage() {}
 
 func (x *PruneStream) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[91]
+	mi := &file_twg_v1_twg_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6936,7 +7628,7 @@ func (x *PruneStream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PruneStream.ProtoReflect.Descriptor instead.
 func (*PruneStream) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{91}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *PruneStream) GetStream() *Stream {
@@ -6969,7 +7661,7 @@ type PruneResponse struct {
 
 func (x *PruneResponse) Reset() {
 	*x = PruneResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[92]
+	mi := &file_twg_v1_twg_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6981,7 +7673,7 @@ func (x *PruneResponse) String() string {
 func (*PruneResponse) ProtoMessage() {}
 
 func (x *PruneResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[92]
+	mi := &file_twg_v1_twg_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6994,7 +7686,7 @@ func (x *PruneResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PruneResponse.ProtoReflect.Descriptor instead.
 func (*PruneResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{92}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *PruneResponse) GetStreams() []*PrunedStream {
@@ -7015,7 +7707,7 @@ type PrunedStream struct {
 
 func (x *PrunedStream) Reset() {
 	*x = PrunedStream{}
-	mi := &file_twg_v1_twg_proto_msgTypes[93]
+	mi := &file_twg_v1_twg_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7027,7 +7719,7 @@ func (x *PrunedStream) String() string {
 func (*PrunedStream) ProtoMessage() {}
 
 func (x *PrunedStream) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[93]
+	mi := &file_twg_v1_twg_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7040,7 +7732,7 @@ func (x *PrunedStream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrunedStream.ProtoReflect.Descriptor instead.
 func (*PrunedStream) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{93}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *PrunedStream) GetStream() *Stream {
@@ -7083,14 +7775,39 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\adefault\x18\x04 \x01(\fR\adefault\x12\x1c\n" +
 	"\tsensitive\x18\x05 \x01(\bR\tsensitive\x12\x10\n" +
 	"\x03doc\x18\x06 \x01(\tR\x03doc\x12%\n" +
-	"\x0epublic_members\x18\a \x01(\tR\rpublicMembers\"J\n" +
+	"\x0epublic_members\x18\a \x01(\tR\rpublicMembers\"z\n" +
 	"\x10ConfigureRequest\x12\x1a\n" +
 	"\bsettings\x18\x01 \x01(\fR\bsettings\x12\x1a\n" +
-	"\bfeatures\x18\x02 \x03(\tR\bfeatures\"\x9f\x01\n" +
+	"\bfeatures\x18\x02 \x03(\tR\bfeatures\x12.\n" +
+	"\tcontracts\x18\x03 \x03(\v2\x10.twg.v1.ContractR\tcontracts\"\xcc\x01\n" +
+	"\bContract\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
+	"\aversion\x18\x02 \x01(\tR\aversion\x12\x10\n" +
+	"\x03doc\x18\x03 \x01(\tR\x03doc\x12(\n" +
+	"\acolumns\x18\x04 \x03(\v2\x0e.twg.v1.ColumnR\acolumns\x12\x1f\n" +
+	"\vprimary_key\x18\x05 \x03(\tR\n" +
+	"primaryKey\x12\x1d\n" +
+	"\n" +
+	"event_time\x18\x06 \x01(\tR\teventTime\x12\x16\n" +
+	"\x06topics\x18\a \x03(\fR\x06topics\"r\n" +
+	"\x06Column\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12&\n" +
+	"\x04type\x18\x02 \x01(\v2\x12.twg.v1.ColumnTypeR\x04type\x12\x1a\n" +
+	"\bnullable\x18\x03 \x01(\bR\bnullable\x12\x10\n" +
+	"\x03doc\x18\x04 \x01(\tR\x03doc\"\xce\x01\n" +
+	"\n" +
+	"ColumnType\x12\x12\n" +
+	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x1c\n" +
+	"\tprecision\x18\x02 \x01(\x05R\tprecision\x12\x14\n" +
+	"\x05scale\x18\x03 \x01(\x05R\x05scale\x12\x12\n" +
+	"\x04unit\x18\x04 \x01(\tR\x04unit\x12\x14\n" +
+	"\x05local\x18\x05 \x01(\bR\x05local\x12&\n" +
+	"\x04elem\x18\x06 \x01(\v2\x12.twg.v1.ColumnTypeR\x04elem\x12&\n" +
+	"\x06fields\x18\a \x03(\v2\x0e.twg.v1.ColumnR\x06fields\"\x9f\x01\n" +
 	"\x11ConfigureResponse\x128\n" +
 	"\fcapabilities\x18\x01 \x01(\v2\x14.twg.v1.CapabilitiesR\fcapabilities\x124\n" +
 	"\vdiagnostics\x18\x02 \x03(\v2\x12.twg.v1.DiagnosticR\vdiagnostics\x12\x1a\n" +
-	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\xd1\x05\n" +
+	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\x90\x06\n" +
 	"\fCapabilities\x122\n" +
 	"\bposition\x18\x01 \x01(\x0e2\x16.twg.v1.PositionRegimeR\bposition\x12&\n" +
 	"\x06origin\x18\x02 \x01(\x0e2\x0e.twg.v1.OriginR\x06origin\x12\x18\n" +
@@ -7118,7 +7835,9 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x06memory\x18\x12 \x01(\v2\x0e.twg.v1.MemoryR\x06memory\x12!\n" +
 	"\fown_coverage\x18\x13 \x01(\bR\vownCoverage\x12\x19\n" +
 	"\bgives_up\x18\x14 \x03(\tR\agivesUp\x12%\n" +
-	"\x0fmax_file_age_ms\x18\x15 \x01(\x03R\fmaxFileAgeMs\"\x89\x01\n" +
+	"\x0fmax_file_age_ms\x18\x15 \x01(\x03R\fmaxFileAgeMs\x12\x18\n" +
+	"\aupserts\x18\x16 \x01(\bR\aupserts\x12#\n" +
+	"\rkeeps_refused\x18\x17 \x01(\bR\fkeepsRefused\"\x89\x01\n" +
 	"\x06Memory\x12\x1f\n" +
 	"\vusual_bytes\x18\x01 \x01(\x03R\n" +
 	"usualBytes\x12#\n" +
@@ -7341,7 +8060,7 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x06limits\x18\x02 \x01(\v2\x0e.twg.v1.LimitsR\x06limits\x12\x1a\n" +
 	"\bpipeline\x18\x03 \x01(\tR\bpipeline\x12\x14\n" +
 	"\x05owner\x18\x04 \x01(\tR\x05owner\x125\n" +
-	"\vgranularity\x18\x05 \x01(\x0e2\x13.twg.v1.GranularityR\vgranularity\"\xfc\x01\n" +
+	"\vgranularity\x18\x05 \x01(\x0e2\x13.twg.v1.GranularityR\vgranularity\"\xa1\x02\n" +
 	"\tSinkBatch\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x04R\asession\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\"\n" +
@@ -7349,8 +8068,39 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\acursors\x18\x04 \x03(\v2\x0e.twg.v1.CursorR\acursors\x12$\n" +
 	"\x04rows\x18\x05 \x03(\v2\x10.twg.v1.RowRangeR\x04rows\x12\x10\n" +
 	"\x03ids\x18\x06 \x01(\fR\x03ids\x12#\n" +
-	"\x05shape\x18\a \x01(\x0e2\r.twg.v1.ShapeR\x05shape\x12\x18\n" +
-	"\apayload\x18\x0f \x01(\fR\apayload\".\n" +
+	"\x05shape\x18\a \x01(\x0e2\r.twg.v1.ShapeR\x05shape\x12#\n" +
+	"\x05typed\x18\b \x01(\v2\r.twg.v1.TypedR\x05typed\x12\x18\n" +
+	"\apayload\x18\x0f \x01(\fR\apayload\"\x89\x01\n" +
+	"\x05Typed\x12)\n" +
+	"\x06tables\x18\x01 \x03(\v2\x11.twg.v1.TableRowsR\x06tables\x12)\n" +
+	"\arefused\x18\x02 \x03(\v2\x0f.twg.v1.RefusalR\arefused\x12\x14\n" +
+	"\x05whole\x18\x03 \x01(\bR\x05whole\x12\x14\n" +
+	"\x05retry\x18\x04 \x01(\bR\x05retry\"?\n" +
+	"\tTableRows\x12\x1a\n" +
+	"\bcontract\x18\x01 \x01(\tR\bcontract\x12\x16\n" +
+	"\x06length\x18\x02 \x01(\rR\x06length\"{\n" +
+	"\aRefusal\x12\x10\n" +
+	"\x03row\x18\x01 \x01(\rR\x03row\x12\x1a\n" +
+	"\bcontract\x18\x02 \x01(\tR\bcontract\x12\x16\n" +
+	"\x06reason\x18\x03 \x01(\tR\x06reason\x12\x12\n" +
+	"\x04rule\x18\x04 \x01(\tR\x04rule\x12\x16\n" +
+	"\x06detail\x18\x05 \x01(\fR\x06detail\"\x9d\x01\n" +
+	"\x12ListRefusedRequest\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\fR\x02id\x12\x1a\n" +
+	"\bcontract\x18\x02 \x01(\tR\bcontract\x12\x14\n" +
+	"\x05topic\x18\x03 \x01(\fR\x05topic\x12\x16\n" +
+	"\x06reason\x18\x04 \x01(\tR\x06reason\x12\x12\n" +
+	"\x04rule\x18\x05 \x01(\tR\x04rule\x12\x19\n" +
+	"\bsince_us\x18\x06 \x01(\x03R\asinceUs\"\xd3\x01\n" +
+	"\rRefusedRecord\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\fR\x02id\x12\"\n" +
+	"\rrefused_at_us\x18\x02 \x01(\x03R\vrefusedAtUs\x12\x1a\n" +
+	"\bcontract\x18\x03 \x01(\tR\bcontract\x12\x18\n" +
+	"\aversion\x18\x04 \x01(\tR\aversion\x12\x16\n" +
+	"\x06reason\x18\x05 \x01(\tR\x06reason\x12\x12\n" +
+	"\x04rule\x18\x06 \x01(\tR\x04rule\x12\x16\n" +
+	"\x06detail\x18\a \x01(\tR\x06detail\x12\x14\n" +
+	"\x05frame\x18\x0f \x01(\fR\x05frame\".\n" +
 	"\bRowRange\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\rR\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\rR\x02to\"\x19\n" +
@@ -7362,14 +8112,15 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\aReceipt\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x04R\asession\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12+\n" +
-	"\boutcomes\x18\x03 \x03(\v2\x0f.twg.v1.OutcomeR\boutcomes\"\xb7\x01\n" +
+	"\boutcomes\x18\x03 \x03(\v2\x0f.twg.v1.OutcomeR\boutcomes\"\xcb\x01\n" +
 	"\aOutcome\x12\x12\n" +
 	"\x04span\x18\x01 \x01(\rR\x04span\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\x03R\x04from\x12\x12\n" +
 	"\x04next\x18\x03 \x01(\x03R\x04next\x12'\n" +
 	"\x04kind\x18\x04 \x01(\x0e2\x13.twg.v1.OutcomeKindR\x04kind\x12/\n" +
 	"\brejected\x18\x05 \x03(\v2\x13.twg.v1.RejectedRowR\brejected\x12\x16\n" +
-	"\x06reason\x18\x06 \x01(\tR\x06reason\"h\n" +
+	"\x06reason\x18\x06 \x01(\tR\x06reason\x12\x12\n" +
+	"\x04kept\x18\a \x03(\x03R\x04kept\"h\n" +
 	"\vRejectedRow\x12\x1a\n" +
 	"\bposition\x18\x01 \x01(\x03R\bposition\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x12%\n" +
@@ -7573,10 +8324,11 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\bDescribe\x12\x17.twg.v1.DescribeRequest\x1a\x18.twg.v1.DescribeResponse\x12@\n" +
 	"\tConfigure\x12\x18.twg.v1.ConfigureRequest\x1a\x19.twg.v1.ConfigureResponse2?\n" +
 	"\x06Source\x125\n" +
-	"\x03Run\x12\x15.twg.v1.SourceCommand\x1a\x13.twg.v1.SourceEvent(\x010\x012q\n" +
+	"\x03Run\x12\x15.twg.v1.SourceCommand\x1a\x13.twg.v1.SourceEvent(\x010\x012\xb5\x01\n" +
 	"\x04Sink\x121\n" +
 	"\x03Run\x12\x13.twg.v1.SinkCommand\x1a\x11.twg.v1.SinkEvent(\x010\x01\x126\n" +
-	"\x06Replay\x12\x15.twg.v1.ReplayRequest\x1a\x13.twg.v1.ReplayEvent0\x012\x8d\x06\n" +
+	"\x06Replay\x12\x15.twg.v1.ReplayRequest\x1a\x13.twg.v1.ReplayEvent0\x01\x12B\n" +
+	"\vListRefused\x12\x1a.twg.v1.ListRefusedRequest\x1a\x15.twg.v1.RefusedRecord0\x012\x8d\x06\n" +
 	"\vOffsetStore\x12:\n" +
 	"\aAcquire\x12\x16.twg.v1.AcquireRequest\x1a\x17.twg.v1.AcquireResponse\x12=\n" +
 	"\bCoverage\x12\x17.twg.v1.CoverageRequest\x1a\x18.twg.v1.CoverageResponse\x12:\n" +
@@ -7604,7 +8356,7 @@ func file_twg_v1_twg_proto_rawDescGZIP() []byte {
 }
 
 var file_twg_v1_twg_proto_enumTypes = make([]protoimpl.EnumInfo, 13)
-var file_twg_v1_twg_proto_msgTypes = make([]protoimpl.MessageInfo, 94)
+var file_twg_v1_twg_proto_msgTypes = make([]protoimpl.MessageInfo, 102)
 var file_twg_v1_twg_proto_goTypes = []any{
 	(PluginKind)(0),                // 0: twg.v1.PluginKind
 	(PositionRegime)(0),            // 1: twg.v1.PositionRegime
@@ -7623,274 +8375,292 @@ var file_twg_v1_twg_proto_goTypes = []any{
 	(*DescribeResponse)(nil),       // 14: twg.v1.DescribeResponse
 	(*Attribute)(nil),              // 15: twg.v1.Attribute
 	(*ConfigureRequest)(nil),       // 16: twg.v1.ConfigureRequest
-	(*ConfigureResponse)(nil),      // 17: twg.v1.ConfigureResponse
-	(*Capabilities)(nil),           // 18: twg.v1.Capabilities
-	(*Memory)(nil),                 // 19: twg.v1.Memory
-	(*Diagnostic)(nil),             // 20: twg.v1.Diagnostic
-	(*Stream)(nil),                 // 21: twg.v1.Stream
-	(*Epoch)(nil),                  // 22: twg.v1.Epoch
-	(*Span)(nil),                   // 23: twg.v1.Span
-	(*Cursor)(nil),                 // 24: twg.v1.Cursor
-	(*Interval)(nil),               // 25: twg.v1.Interval
-	(*VoidInterval)(nil),           // 26: twg.v1.VoidInterval
-	(*Error)(nil),                  // 27: twg.v1.Error
-	(*Limits)(nil),                 // 28: twg.v1.Limits
-	(*Ping)(nil),                   // 29: twg.v1.Ping
-	(*Pong)(nil),                   // 30: twg.v1.Pong
-	(*SourceCommand)(nil),          // 31: twg.v1.SourceCommand
-	(*SourceEvent)(nil),            // 32: twg.v1.SourceEvent
-	(*OpenSource)(nil),             // 33: twg.v1.OpenSource
-	(*Opened)(nil),                 // 34: twg.v1.Opened
-	(*Credit)(nil),                 // 35: twg.v1.Credit
-	(*SourceBatch)(nil),            // 36: twg.v1.SourceBatch
-	(*Assigned)(nil),               // 37: twg.v1.Assigned
-	(*Assignment)(nil),             // 38: twg.v1.Assignment
-	(*Resolve)(nil),                // 39: twg.v1.Resolve
-	(*Query)(nil),                  // 40: twg.v1.Query
-	(*Resolved)(nil),               // 41: twg.v1.Resolved
-	(*ResolvedPosition)(nil),       // 42: twg.v1.ResolvedPosition
-	(*Start)(nil),                  // 43: twg.v1.Start
-	(*StartRun)(nil),               // 44: twg.v1.StartRun
-	(*Started)(nil),                // 45: twg.v1.Started
-	(*Commit)(nil),                 // 46: twg.v1.Commit
-	(*Mark)(nil),                   // 47: twg.v1.Mark
-	(*Committed)(nil),              // 48: twg.v1.Committed
-	(*CommittedMark)(nil),          // 49: twg.v1.CommittedMark
-	(*Drop)(nil),                   // 50: twg.v1.Drop
-	(*Dropped)(nil),                // 51: twg.v1.Dropped
-	(*Revoking)(nil),               // 52: twg.v1.Revoking
-	(*Lost)(nil),                   // 53: twg.v1.Lost
-	(*Gap)(nil),                    // 54: twg.v1.Gap
-	(*Lag)(nil),                    // 55: twg.v1.Lag
-	(*TopicStates)(nil),            // 56: twg.v1.TopicStates
-	(*TopicState)(nil),             // 57: twg.v1.TopicState
-	(*StreamEnd)(nil),              // 58: twg.v1.StreamEnd
-	(*Ended)(nil),                  // 59: twg.v1.Ended
-	(*Stop)(nil),                   // 60: twg.v1.Stop
-	(*Stopped)(nil),                // 61: twg.v1.Stopped
-	(*SinkCommand)(nil),            // 62: twg.v1.SinkCommand
-	(*SinkEvent)(nil),              // 63: twg.v1.SinkEvent
-	(*OpenSink)(nil),               // 64: twg.v1.OpenSink
-	(*SinkBatch)(nil),              // 65: twg.v1.SinkBatch
-	(*RowRange)(nil),               // 66: twg.v1.RowRange
-	(*Flush)(nil),                  // 67: twg.v1.Flush
-	(*Flushed)(nil),                // 68: twg.v1.Flushed
-	(*Receipt)(nil),                // 69: twg.v1.Receipt
-	(*Outcome)(nil),                // 70: twg.v1.Outcome
-	(*RejectedRow)(nil),            // 71: twg.v1.RejectedRow
-	(*ReplayRequest)(nil),          // 72: twg.v1.ReplayRequest
-	(*ReplayEvent)(nil),            // 73: twg.v1.ReplayEvent
-	(*ReplayBatch)(nil),            // 74: twg.v1.ReplayBatch
-	(*ReplayDone)(nil),             // 75: twg.v1.ReplayDone
-	(*AcquireRequest)(nil),         // 76: twg.v1.AcquireRequest
-	(*AcquireResponse)(nil),        // 77: twg.v1.AcquireResponse
-	(*AcquiredEpoch)(nil),          // 78: twg.v1.AcquiredEpoch
-	(*CoverageRequest)(nil),        // 79: twg.v1.CoverageRequest
-	(*CoverageResponse)(nil),       // 80: twg.v1.CoverageResponse
-	(*StreamCoverage)(nil),         // 81: twg.v1.StreamCoverage
-	(*CursorsRequest)(nil),         // 82: twg.v1.CursorsRequest
-	(*CursorsResponse)(nil),        // 83: twg.v1.CursorsResponse
-	(*RecordRequest)(nil),          // 84: twg.v1.RecordRequest
-	(*CoverageRecord)(nil),         // 85: twg.v1.CoverageRecord
-	(*RecordResponse)(nil),         // 86: twg.v1.RecordResponse
-	(*FloorsRequest)(nil),          // 87: twg.v1.FloorsRequest
-	(*FloorsResponse)(nil),         // 88: twg.v1.FloorsResponse
-	(*StreamFloors)(nil),           // 89: twg.v1.StreamFloors
-	(*RecoveryWindow)(nil),         // 90: twg.v1.RecoveryWindow
-	(*WindowsRequest)(nil),         // 91: twg.v1.WindowsRequest
-	(*WindowsResponse)(nil),        // 92: twg.v1.WindowsResponse
-	(*PlanWindowsRequest)(nil),     // 93: twg.v1.PlanWindowsRequest
-	(*PlanWindowsResponse)(nil),    // 94: twg.v1.PlanWindowsResponse
-	(*ClaimWindowRequest)(nil),     // 95: twg.v1.ClaimWindowRequest
-	(*ClaimWindowResponse)(nil),    // 96: twg.v1.ClaimWindowResponse
-	(*RenewWindowRequest)(nil),     // 97: twg.v1.RenewWindowRequest
-	(*RenewWindowResponse)(nil),    // 98: twg.v1.RenewWindowResponse
-	(*CompleteWindowRequest)(nil),  // 99: twg.v1.CompleteWindowRequest
-	(*CompleteWindowResponse)(nil), // 100: twg.v1.CompleteWindowResponse
-	(*StreamsRequest)(nil),         // 101: twg.v1.StreamsRequest
-	(*StreamsResponse)(nil),        // 102: twg.v1.StreamsResponse
-	(*PruneRequest)(nil),           // 103: twg.v1.PruneRequest
-	(*PruneStream)(nil),            // 104: twg.v1.PruneStream
-	(*PruneResponse)(nil),          // 105: twg.v1.PruneResponse
-	(*PrunedStream)(nil),           // 106: twg.v1.PrunedStream
+	(*Contract)(nil),               // 17: twg.v1.Contract
+	(*Column)(nil),                 // 18: twg.v1.Column
+	(*ColumnType)(nil),             // 19: twg.v1.ColumnType
+	(*ConfigureResponse)(nil),      // 20: twg.v1.ConfigureResponse
+	(*Capabilities)(nil),           // 21: twg.v1.Capabilities
+	(*Memory)(nil),                 // 22: twg.v1.Memory
+	(*Diagnostic)(nil),             // 23: twg.v1.Diagnostic
+	(*Stream)(nil),                 // 24: twg.v1.Stream
+	(*Epoch)(nil),                  // 25: twg.v1.Epoch
+	(*Span)(nil),                   // 26: twg.v1.Span
+	(*Cursor)(nil),                 // 27: twg.v1.Cursor
+	(*Interval)(nil),               // 28: twg.v1.Interval
+	(*VoidInterval)(nil),           // 29: twg.v1.VoidInterval
+	(*Error)(nil),                  // 30: twg.v1.Error
+	(*Limits)(nil),                 // 31: twg.v1.Limits
+	(*Ping)(nil),                   // 32: twg.v1.Ping
+	(*Pong)(nil),                   // 33: twg.v1.Pong
+	(*SourceCommand)(nil),          // 34: twg.v1.SourceCommand
+	(*SourceEvent)(nil),            // 35: twg.v1.SourceEvent
+	(*OpenSource)(nil),             // 36: twg.v1.OpenSource
+	(*Opened)(nil),                 // 37: twg.v1.Opened
+	(*Credit)(nil),                 // 38: twg.v1.Credit
+	(*SourceBatch)(nil),            // 39: twg.v1.SourceBatch
+	(*Assigned)(nil),               // 40: twg.v1.Assigned
+	(*Assignment)(nil),             // 41: twg.v1.Assignment
+	(*Resolve)(nil),                // 42: twg.v1.Resolve
+	(*Query)(nil),                  // 43: twg.v1.Query
+	(*Resolved)(nil),               // 44: twg.v1.Resolved
+	(*ResolvedPosition)(nil),       // 45: twg.v1.ResolvedPosition
+	(*Start)(nil),                  // 46: twg.v1.Start
+	(*StartRun)(nil),               // 47: twg.v1.StartRun
+	(*Started)(nil),                // 48: twg.v1.Started
+	(*Commit)(nil),                 // 49: twg.v1.Commit
+	(*Mark)(nil),                   // 50: twg.v1.Mark
+	(*Committed)(nil),              // 51: twg.v1.Committed
+	(*CommittedMark)(nil),          // 52: twg.v1.CommittedMark
+	(*Drop)(nil),                   // 53: twg.v1.Drop
+	(*Dropped)(nil),                // 54: twg.v1.Dropped
+	(*Revoking)(nil),               // 55: twg.v1.Revoking
+	(*Lost)(nil),                   // 56: twg.v1.Lost
+	(*Gap)(nil),                    // 57: twg.v1.Gap
+	(*Lag)(nil),                    // 58: twg.v1.Lag
+	(*TopicStates)(nil),            // 59: twg.v1.TopicStates
+	(*TopicState)(nil),             // 60: twg.v1.TopicState
+	(*StreamEnd)(nil),              // 61: twg.v1.StreamEnd
+	(*Ended)(nil),                  // 62: twg.v1.Ended
+	(*Stop)(nil),                   // 63: twg.v1.Stop
+	(*Stopped)(nil),                // 64: twg.v1.Stopped
+	(*SinkCommand)(nil),            // 65: twg.v1.SinkCommand
+	(*SinkEvent)(nil),              // 66: twg.v1.SinkEvent
+	(*OpenSink)(nil),               // 67: twg.v1.OpenSink
+	(*SinkBatch)(nil),              // 68: twg.v1.SinkBatch
+	(*Typed)(nil),                  // 69: twg.v1.Typed
+	(*TableRows)(nil),              // 70: twg.v1.TableRows
+	(*Refusal)(nil),                // 71: twg.v1.Refusal
+	(*ListRefusedRequest)(nil),     // 72: twg.v1.ListRefusedRequest
+	(*RefusedRecord)(nil),          // 73: twg.v1.RefusedRecord
+	(*RowRange)(nil),               // 74: twg.v1.RowRange
+	(*Flush)(nil),                  // 75: twg.v1.Flush
+	(*Flushed)(nil),                // 76: twg.v1.Flushed
+	(*Receipt)(nil),                // 77: twg.v1.Receipt
+	(*Outcome)(nil),                // 78: twg.v1.Outcome
+	(*RejectedRow)(nil),            // 79: twg.v1.RejectedRow
+	(*ReplayRequest)(nil),          // 80: twg.v1.ReplayRequest
+	(*ReplayEvent)(nil),            // 81: twg.v1.ReplayEvent
+	(*ReplayBatch)(nil),            // 82: twg.v1.ReplayBatch
+	(*ReplayDone)(nil),             // 83: twg.v1.ReplayDone
+	(*AcquireRequest)(nil),         // 84: twg.v1.AcquireRequest
+	(*AcquireResponse)(nil),        // 85: twg.v1.AcquireResponse
+	(*AcquiredEpoch)(nil),          // 86: twg.v1.AcquiredEpoch
+	(*CoverageRequest)(nil),        // 87: twg.v1.CoverageRequest
+	(*CoverageResponse)(nil),       // 88: twg.v1.CoverageResponse
+	(*StreamCoverage)(nil),         // 89: twg.v1.StreamCoverage
+	(*CursorsRequest)(nil),         // 90: twg.v1.CursorsRequest
+	(*CursorsResponse)(nil),        // 91: twg.v1.CursorsResponse
+	(*RecordRequest)(nil),          // 92: twg.v1.RecordRequest
+	(*CoverageRecord)(nil),         // 93: twg.v1.CoverageRecord
+	(*RecordResponse)(nil),         // 94: twg.v1.RecordResponse
+	(*FloorsRequest)(nil),          // 95: twg.v1.FloorsRequest
+	(*FloorsResponse)(nil),         // 96: twg.v1.FloorsResponse
+	(*StreamFloors)(nil),           // 97: twg.v1.StreamFloors
+	(*RecoveryWindow)(nil),         // 98: twg.v1.RecoveryWindow
+	(*WindowsRequest)(nil),         // 99: twg.v1.WindowsRequest
+	(*WindowsResponse)(nil),        // 100: twg.v1.WindowsResponse
+	(*PlanWindowsRequest)(nil),     // 101: twg.v1.PlanWindowsRequest
+	(*PlanWindowsResponse)(nil),    // 102: twg.v1.PlanWindowsResponse
+	(*ClaimWindowRequest)(nil),     // 103: twg.v1.ClaimWindowRequest
+	(*ClaimWindowResponse)(nil),    // 104: twg.v1.ClaimWindowResponse
+	(*RenewWindowRequest)(nil),     // 105: twg.v1.RenewWindowRequest
+	(*RenewWindowResponse)(nil),    // 106: twg.v1.RenewWindowResponse
+	(*CompleteWindowRequest)(nil),  // 107: twg.v1.CompleteWindowRequest
+	(*CompleteWindowResponse)(nil), // 108: twg.v1.CompleteWindowResponse
+	(*StreamsRequest)(nil),         // 109: twg.v1.StreamsRequest
+	(*StreamsResponse)(nil),        // 110: twg.v1.StreamsResponse
+	(*PruneRequest)(nil),           // 111: twg.v1.PruneRequest
+	(*PruneStream)(nil),            // 112: twg.v1.PruneStream
+	(*PruneResponse)(nil),          // 113: twg.v1.PruneResponse
+	(*PrunedStream)(nil),           // 114: twg.v1.PrunedStream
 }
 var file_twg_v1_twg_proto_depIdxs = []int32{
 	0,   // 0: twg.v1.DescribeResponse.kind:type_name -> twg.v1.PluginKind
 	15,  // 1: twg.v1.DescribeResponse.settings:type_name -> twg.v1.Attribute
-	18,  // 2: twg.v1.ConfigureResponse.capabilities:type_name -> twg.v1.Capabilities
-	20,  // 3: twg.v1.ConfigureResponse.diagnostics:type_name -> twg.v1.Diagnostic
-	1,   // 4: twg.v1.Capabilities.position:type_name -> twg.v1.PositionRegime
-	2,   // 5: twg.v1.Capabilities.origin:type_name -> twg.v1.Origin
-	19,  // 6: twg.v1.Capabilities.memory:type_name -> twg.v1.Memory
-	21,  // 7: twg.v1.Span.stream:type_name -> twg.v1.Stream
-	22,  // 8: twg.v1.Span.epoch:type_name -> twg.v1.Epoch
-	21,  // 9: twg.v1.Cursor.stream:type_name -> twg.v1.Stream
-	3,   // 10: twg.v1.VoidInterval.reason:type_name -> twg.v1.VoidReason
-	4,   // 11: twg.v1.Error.scope:type_name -> twg.v1.ErrorScope
-	5,   // 12: twg.v1.Error.kind:type_name -> twg.v1.ErrorKind
-	21,  // 13: twg.v1.Error.stream:type_name -> twg.v1.Stream
-	33,  // 14: twg.v1.SourceCommand.open:type_name -> twg.v1.OpenSource
-	35,  // 15: twg.v1.SourceCommand.credit:type_name -> twg.v1.Credit
-	43,  // 16: twg.v1.SourceCommand.start:type_name -> twg.v1.Start
-	46,  // 17: twg.v1.SourceCommand.commit:type_name -> twg.v1.Commit
-	50,  // 18: twg.v1.SourceCommand.drop:type_name -> twg.v1.Drop
-	39,  // 19: twg.v1.SourceCommand.resolve:type_name -> twg.v1.Resolve
-	60,  // 20: twg.v1.SourceCommand.stop:type_name -> twg.v1.Stop
-	29,  // 21: twg.v1.SourceCommand.ping:type_name -> twg.v1.Ping
-	30,  // 22: twg.v1.SourceCommand.pong:type_name -> twg.v1.Pong
-	34,  // 23: twg.v1.SourceEvent.opened:type_name -> twg.v1.Opened
-	36,  // 24: twg.v1.SourceEvent.batch:type_name -> twg.v1.SourceBatch
-	37,  // 25: twg.v1.SourceEvent.assigned:type_name -> twg.v1.Assigned
-	52,  // 26: twg.v1.SourceEvent.revoking:type_name -> twg.v1.Revoking
-	53,  // 27: twg.v1.SourceEvent.lost:type_name -> twg.v1.Lost
-	54,  // 28: twg.v1.SourceEvent.gap:type_name -> twg.v1.Gap
-	55,  // 29: twg.v1.SourceEvent.lag:type_name -> twg.v1.Lag
-	59,  // 30: twg.v1.SourceEvent.ended:type_name -> twg.v1.Ended
-	48,  // 31: twg.v1.SourceEvent.committed:type_name -> twg.v1.Committed
-	41,  // 32: twg.v1.SourceEvent.resolved:type_name -> twg.v1.Resolved
-	51,  // 33: twg.v1.SourceEvent.dropped:type_name -> twg.v1.Dropped
-	27,  // 34: twg.v1.SourceEvent.error:type_name -> twg.v1.Error
-	61,  // 35: twg.v1.SourceEvent.stopped:type_name -> twg.v1.Stopped
-	29,  // 36: twg.v1.SourceEvent.ping:type_name -> twg.v1.Ping
-	30,  // 37: twg.v1.SourceEvent.pong:type_name -> twg.v1.Pong
-	45,  // 38: twg.v1.SourceEvent.started:type_name -> twg.v1.Started
-	28,  // 39: twg.v1.OpenSource.limits:type_name -> twg.v1.Limits
-	23,  // 40: twg.v1.SourceBatch.spans:type_name -> twg.v1.Span
-	24,  // 41: twg.v1.SourceBatch.cursors:type_name -> twg.v1.Cursor
-	38,  // 42: twg.v1.Assigned.streams:type_name -> twg.v1.Assignment
-	21,  // 43: twg.v1.Assignment.stream:type_name -> twg.v1.Stream
-	6,   // 44: twg.v1.Assignment.initial:type_name -> twg.v1.StartAt
-	40,  // 45: twg.v1.Resolve.queries:type_name -> twg.v1.Query
-	21,  // 46: twg.v1.Query.stream:type_name -> twg.v1.Stream
-	6,   // 47: twg.v1.Query.at:type_name -> twg.v1.StartAt
-	42,  // 48: twg.v1.Resolved.positions:type_name -> twg.v1.ResolvedPosition
-	27,  // 49: twg.v1.Resolved.error:type_name -> twg.v1.Error
-	21,  // 50: twg.v1.ResolvedPosition.stream:type_name -> twg.v1.Stream
-	44,  // 51: twg.v1.Start.runs:type_name -> twg.v1.StartRun
-	21,  // 52: twg.v1.StartRun.stream:type_name -> twg.v1.Stream
-	22,  // 53: twg.v1.StartRun.epoch:type_name -> twg.v1.Epoch
-	21,  // 54: twg.v1.StartRun.known_as:type_name -> twg.v1.Stream
-	27,  // 55: twg.v1.Started.error:type_name -> twg.v1.Error
-	47,  // 56: twg.v1.Commit.marks:type_name -> twg.v1.Mark
-	21,  // 57: twg.v1.Mark.stream:type_name -> twg.v1.Stream
-	49,  // 58: twg.v1.Committed.marks:type_name -> twg.v1.CommittedMark
-	21,  // 59: twg.v1.CommittedMark.stream:type_name -> twg.v1.Stream
-	27,  // 60: twg.v1.CommittedMark.error:type_name -> twg.v1.Error
-	27,  // 61: twg.v1.Dropped.error:type_name -> twg.v1.Error
-	21,  // 62: twg.v1.Gap.stream:type_name -> twg.v1.Stream
-	7,   // 63: twg.v1.Gap.cause:type_name -> twg.v1.GapCause
-	58,  // 64: twg.v1.Lag.streams:type_name -> twg.v1.StreamEnd
-	56,  // 65: twg.v1.Lag.topics:type_name -> twg.v1.TopicStates
-	57,  // 66: twg.v1.TopicStates.topics:type_name -> twg.v1.TopicState
-	8,   // 67: twg.v1.TopicState.presence:type_name -> twg.v1.TopicPresence
-	21,  // 68: twg.v1.StreamEnd.stream:type_name -> twg.v1.Stream
-	64,  // 69: twg.v1.SinkCommand.open:type_name -> twg.v1.OpenSink
-	65,  // 70: twg.v1.SinkCommand.batch:type_name -> twg.v1.SinkBatch
-	67,  // 71: twg.v1.SinkCommand.flush:type_name -> twg.v1.Flush
-	60,  // 72: twg.v1.SinkCommand.stop:type_name -> twg.v1.Stop
-	29,  // 73: twg.v1.SinkCommand.ping:type_name -> twg.v1.Ping
-	30,  // 74: twg.v1.SinkCommand.pong:type_name -> twg.v1.Pong
-	34,  // 75: twg.v1.SinkEvent.opened:type_name -> twg.v1.Opened
-	35,  // 76: twg.v1.SinkEvent.credit:type_name -> twg.v1.Credit
-	69,  // 77: twg.v1.SinkEvent.receipt:type_name -> twg.v1.Receipt
-	27,  // 78: twg.v1.SinkEvent.error:type_name -> twg.v1.Error
-	61,  // 79: twg.v1.SinkEvent.stopped:type_name -> twg.v1.Stopped
-	29,  // 80: twg.v1.SinkEvent.ping:type_name -> twg.v1.Ping
-	30,  // 81: twg.v1.SinkEvent.pong:type_name -> twg.v1.Pong
-	68,  // 82: twg.v1.SinkEvent.flushed:type_name -> twg.v1.Flushed
-	28,  // 83: twg.v1.OpenSink.limits:type_name -> twg.v1.Limits
-	9,   // 84: twg.v1.OpenSink.granularity:type_name -> twg.v1.Granularity
-	23,  // 85: twg.v1.SinkBatch.spans:type_name -> twg.v1.Span
-	24,  // 86: twg.v1.SinkBatch.cursors:type_name -> twg.v1.Cursor
-	66,  // 87: twg.v1.SinkBatch.rows:type_name -> twg.v1.RowRange
-	10,  // 88: twg.v1.SinkBatch.shape:type_name -> twg.v1.Shape
-	70,  // 89: twg.v1.Receipt.outcomes:type_name -> twg.v1.Outcome
-	11,  // 90: twg.v1.Outcome.kind:type_name -> twg.v1.OutcomeKind
-	71,  // 91: twg.v1.Outcome.rejected:type_name -> twg.v1.RejectedRow
-	5,   // 92: twg.v1.RejectedRow.kind:type_name -> twg.v1.ErrorKind
-	21,  // 93: twg.v1.ReplayRequest.stream:type_name -> twg.v1.Stream
-	28,  // 94: twg.v1.ReplayRequest.limits:type_name -> twg.v1.Limits
-	74,  // 95: twg.v1.ReplayEvent.batch:type_name -> twg.v1.ReplayBatch
-	75,  // 96: twg.v1.ReplayEvent.done:type_name -> twg.v1.ReplayDone
-	27,  // 97: twg.v1.ReplayEvent.error:type_name -> twg.v1.Error
-	23,  // 98: twg.v1.ReplayBatch.spans:type_name -> twg.v1.Span
-	23,  // 99: twg.v1.ReplayDone.read:type_name -> twg.v1.Span
-	21,  // 100: twg.v1.AcquireRequest.streams:type_name -> twg.v1.Stream
-	78,  // 101: twg.v1.AcquireResponse.streams:type_name -> twg.v1.AcquiredEpoch
-	21,  // 102: twg.v1.AcquiredEpoch.stream:type_name -> twg.v1.Stream
-	22,  // 103: twg.v1.AcquiredEpoch.epoch:type_name -> twg.v1.Epoch
-	21,  // 104: twg.v1.CoverageRequest.streams:type_name -> twg.v1.Stream
-	81,  // 105: twg.v1.CoverageResponse.streams:type_name -> twg.v1.StreamCoverage
-	21,  // 106: twg.v1.StreamCoverage.stream:type_name -> twg.v1.Stream
-	25,  // 107: twg.v1.StreamCoverage.held:type_name -> twg.v1.Interval
-	26,  // 108: twg.v1.StreamCoverage.void:type_name -> twg.v1.VoidInterval
-	25,  // 109: twg.v1.StreamCoverage.set_aside:type_name -> twg.v1.Interval
-	21,  // 110: twg.v1.CursorsRequest.streams:type_name -> twg.v1.Stream
-	24,  // 111: twg.v1.CursorsResponse.cursors:type_name -> twg.v1.Cursor
-	85,  // 112: twg.v1.RecordRequest.records:type_name -> twg.v1.CoverageRecord
-	21,  // 113: twg.v1.CoverageRecord.stream:type_name -> twg.v1.Stream
-	22,  // 114: twg.v1.CoverageRecord.epoch:type_name -> twg.v1.Epoch
-	25,  // 115: twg.v1.CoverageRecord.held:type_name -> twg.v1.Interval
-	26,  // 116: twg.v1.CoverageRecord.void:type_name -> twg.v1.VoidInterval
-	25,  // 117: twg.v1.CoverageRecord.set_aside:type_name -> twg.v1.Interval
-	25,  // 118: twg.v1.CoverageRecord.lost:type_name -> twg.v1.Interval
-	21,  // 119: twg.v1.FloorsRequest.streams:type_name -> twg.v1.Stream
-	89,  // 120: twg.v1.FloorsResponse.streams:type_name -> twg.v1.StreamFloors
-	21,  // 121: twg.v1.StreamFloors.stream:type_name -> twg.v1.Stream
-	21,  // 122: twg.v1.RecoveryWindow.stream:type_name -> twg.v1.Stream
-	12,  // 123: twg.v1.RecoveryWindow.state:type_name -> twg.v1.WindowState
-	21,  // 124: twg.v1.WindowsRequest.streams:type_name -> twg.v1.Stream
-	90,  // 125: twg.v1.WindowsResponse.windows:type_name -> twg.v1.RecoveryWindow
-	90,  // 126: twg.v1.PlanWindowsRequest.windows:type_name -> twg.v1.RecoveryWindow
-	90,  // 127: twg.v1.PlanWindowsResponse.inserted:type_name -> twg.v1.RecoveryWindow
-	90,  // 128: twg.v1.ClaimWindowResponse.window:type_name -> twg.v1.RecoveryWindow
-	25,  // 129: twg.v1.CompleteWindowRequest.done:type_name -> twg.v1.Interval
-	12,  // 130: twg.v1.CompleteWindowRequest.state:type_name -> twg.v1.WindowState
-	25,  // 131: twg.v1.CompleteWindowRequest.unrecoverable:type_name -> twg.v1.Interval
-	21,  // 132: twg.v1.StreamsResponse.streams:type_name -> twg.v1.Stream
-	104, // 133: twg.v1.PruneRequest.streams:type_name -> twg.v1.PruneStream
-	21,  // 134: twg.v1.PruneStream.stream:type_name -> twg.v1.Stream
-	106, // 135: twg.v1.PruneResponse.streams:type_name -> twg.v1.PrunedStream
-	21,  // 136: twg.v1.PrunedStream.stream:type_name -> twg.v1.Stream
-	13,  // 137: twg.v1.Plugin.Describe:input_type -> twg.v1.DescribeRequest
-	16,  // 138: twg.v1.Plugin.Configure:input_type -> twg.v1.ConfigureRequest
-	31,  // 139: twg.v1.Source.Run:input_type -> twg.v1.SourceCommand
-	62,  // 140: twg.v1.Sink.Run:input_type -> twg.v1.SinkCommand
-	72,  // 141: twg.v1.Sink.Replay:input_type -> twg.v1.ReplayRequest
-	76,  // 142: twg.v1.OffsetStore.Acquire:input_type -> twg.v1.AcquireRequest
-	79,  // 143: twg.v1.OffsetStore.Coverage:input_type -> twg.v1.CoverageRequest
-	82,  // 144: twg.v1.OffsetStore.Cursors:input_type -> twg.v1.CursorsRequest
-	84,  // 145: twg.v1.OffsetStore.Record:input_type -> twg.v1.RecordRequest
-	87,  // 146: twg.v1.OffsetStore.Floors:input_type -> twg.v1.FloorsRequest
-	91,  // 147: twg.v1.OffsetStore.Windows:input_type -> twg.v1.WindowsRequest
-	93,  // 148: twg.v1.OffsetStore.PlanWindows:input_type -> twg.v1.PlanWindowsRequest
-	95,  // 149: twg.v1.OffsetStore.ClaimWindow:input_type -> twg.v1.ClaimWindowRequest
-	97,  // 150: twg.v1.OffsetStore.RenewWindow:input_type -> twg.v1.RenewWindowRequest
-	99,  // 151: twg.v1.OffsetStore.CompleteWindow:input_type -> twg.v1.CompleteWindowRequest
-	101, // 152: twg.v1.OffsetStore.Streams:input_type -> twg.v1.StreamsRequest
-	103, // 153: twg.v1.OffsetStore.Prune:input_type -> twg.v1.PruneRequest
-	14,  // 154: twg.v1.Plugin.Describe:output_type -> twg.v1.DescribeResponse
-	17,  // 155: twg.v1.Plugin.Configure:output_type -> twg.v1.ConfigureResponse
-	32,  // 156: twg.v1.Source.Run:output_type -> twg.v1.SourceEvent
-	63,  // 157: twg.v1.Sink.Run:output_type -> twg.v1.SinkEvent
-	73,  // 158: twg.v1.Sink.Replay:output_type -> twg.v1.ReplayEvent
-	77,  // 159: twg.v1.OffsetStore.Acquire:output_type -> twg.v1.AcquireResponse
-	80,  // 160: twg.v1.OffsetStore.Coverage:output_type -> twg.v1.CoverageResponse
-	83,  // 161: twg.v1.OffsetStore.Cursors:output_type -> twg.v1.CursorsResponse
-	86,  // 162: twg.v1.OffsetStore.Record:output_type -> twg.v1.RecordResponse
-	88,  // 163: twg.v1.OffsetStore.Floors:output_type -> twg.v1.FloorsResponse
-	92,  // 164: twg.v1.OffsetStore.Windows:output_type -> twg.v1.WindowsResponse
-	94,  // 165: twg.v1.OffsetStore.PlanWindows:output_type -> twg.v1.PlanWindowsResponse
-	96,  // 166: twg.v1.OffsetStore.ClaimWindow:output_type -> twg.v1.ClaimWindowResponse
-	98,  // 167: twg.v1.OffsetStore.RenewWindow:output_type -> twg.v1.RenewWindowResponse
-	100, // 168: twg.v1.OffsetStore.CompleteWindow:output_type -> twg.v1.CompleteWindowResponse
-	102, // 169: twg.v1.OffsetStore.Streams:output_type -> twg.v1.StreamsResponse
-	105, // 170: twg.v1.OffsetStore.Prune:output_type -> twg.v1.PruneResponse
-	154, // [154:171] is the sub-list for method output_type
-	137, // [137:154] is the sub-list for method input_type
-	137, // [137:137] is the sub-list for extension type_name
-	137, // [137:137] is the sub-list for extension extendee
-	0,   // [0:137] is the sub-list for field type_name
+	17,  // 2: twg.v1.ConfigureRequest.contracts:type_name -> twg.v1.Contract
+	18,  // 3: twg.v1.Contract.columns:type_name -> twg.v1.Column
+	19,  // 4: twg.v1.Column.type:type_name -> twg.v1.ColumnType
+	19,  // 5: twg.v1.ColumnType.elem:type_name -> twg.v1.ColumnType
+	18,  // 6: twg.v1.ColumnType.fields:type_name -> twg.v1.Column
+	21,  // 7: twg.v1.ConfigureResponse.capabilities:type_name -> twg.v1.Capabilities
+	23,  // 8: twg.v1.ConfigureResponse.diagnostics:type_name -> twg.v1.Diagnostic
+	1,   // 9: twg.v1.Capabilities.position:type_name -> twg.v1.PositionRegime
+	2,   // 10: twg.v1.Capabilities.origin:type_name -> twg.v1.Origin
+	22,  // 11: twg.v1.Capabilities.memory:type_name -> twg.v1.Memory
+	24,  // 12: twg.v1.Span.stream:type_name -> twg.v1.Stream
+	25,  // 13: twg.v1.Span.epoch:type_name -> twg.v1.Epoch
+	24,  // 14: twg.v1.Cursor.stream:type_name -> twg.v1.Stream
+	3,   // 15: twg.v1.VoidInterval.reason:type_name -> twg.v1.VoidReason
+	4,   // 16: twg.v1.Error.scope:type_name -> twg.v1.ErrorScope
+	5,   // 17: twg.v1.Error.kind:type_name -> twg.v1.ErrorKind
+	24,  // 18: twg.v1.Error.stream:type_name -> twg.v1.Stream
+	36,  // 19: twg.v1.SourceCommand.open:type_name -> twg.v1.OpenSource
+	38,  // 20: twg.v1.SourceCommand.credit:type_name -> twg.v1.Credit
+	46,  // 21: twg.v1.SourceCommand.start:type_name -> twg.v1.Start
+	49,  // 22: twg.v1.SourceCommand.commit:type_name -> twg.v1.Commit
+	53,  // 23: twg.v1.SourceCommand.drop:type_name -> twg.v1.Drop
+	42,  // 24: twg.v1.SourceCommand.resolve:type_name -> twg.v1.Resolve
+	63,  // 25: twg.v1.SourceCommand.stop:type_name -> twg.v1.Stop
+	32,  // 26: twg.v1.SourceCommand.ping:type_name -> twg.v1.Ping
+	33,  // 27: twg.v1.SourceCommand.pong:type_name -> twg.v1.Pong
+	37,  // 28: twg.v1.SourceEvent.opened:type_name -> twg.v1.Opened
+	39,  // 29: twg.v1.SourceEvent.batch:type_name -> twg.v1.SourceBatch
+	40,  // 30: twg.v1.SourceEvent.assigned:type_name -> twg.v1.Assigned
+	55,  // 31: twg.v1.SourceEvent.revoking:type_name -> twg.v1.Revoking
+	56,  // 32: twg.v1.SourceEvent.lost:type_name -> twg.v1.Lost
+	57,  // 33: twg.v1.SourceEvent.gap:type_name -> twg.v1.Gap
+	58,  // 34: twg.v1.SourceEvent.lag:type_name -> twg.v1.Lag
+	62,  // 35: twg.v1.SourceEvent.ended:type_name -> twg.v1.Ended
+	51,  // 36: twg.v1.SourceEvent.committed:type_name -> twg.v1.Committed
+	44,  // 37: twg.v1.SourceEvent.resolved:type_name -> twg.v1.Resolved
+	54,  // 38: twg.v1.SourceEvent.dropped:type_name -> twg.v1.Dropped
+	30,  // 39: twg.v1.SourceEvent.error:type_name -> twg.v1.Error
+	64,  // 40: twg.v1.SourceEvent.stopped:type_name -> twg.v1.Stopped
+	32,  // 41: twg.v1.SourceEvent.ping:type_name -> twg.v1.Ping
+	33,  // 42: twg.v1.SourceEvent.pong:type_name -> twg.v1.Pong
+	48,  // 43: twg.v1.SourceEvent.started:type_name -> twg.v1.Started
+	31,  // 44: twg.v1.OpenSource.limits:type_name -> twg.v1.Limits
+	26,  // 45: twg.v1.SourceBatch.spans:type_name -> twg.v1.Span
+	27,  // 46: twg.v1.SourceBatch.cursors:type_name -> twg.v1.Cursor
+	41,  // 47: twg.v1.Assigned.streams:type_name -> twg.v1.Assignment
+	24,  // 48: twg.v1.Assignment.stream:type_name -> twg.v1.Stream
+	6,   // 49: twg.v1.Assignment.initial:type_name -> twg.v1.StartAt
+	43,  // 50: twg.v1.Resolve.queries:type_name -> twg.v1.Query
+	24,  // 51: twg.v1.Query.stream:type_name -> twg.v1.Stream
+	6,   // 52: twg.v1.Query.at:type_name -> twg.v1.StartAt
+	45,  // 53: twg.v1.Resolved.positions:type_name -> twg.v1.ResolvedPosition
+	30,  // 54: twg.v1.Resolved.error:type_name -> twg.v1.Error
+	24,  // 55: twg.v1.ResolvedPosition.stream:type_name -> twg.v1.Stream
+	47,  // 56: twg.v1.Start.runs:type_name -> twg.v1.StartRun
+	24,  // 57: twg.v1.StartRun.stream:type_name -> twg.v1.Stream
+	25,  // 58: twg.v1.StartRun.epoch:type_name -> twg.v1.Epoch
+	24,  // 59: twg.v1.StartRun.known_as:type_name -> twg.v1.Stream
+	30,  // 60: twg.v1.Started.error:type_name -> twg.v1.Error
+	50,  // 61: twg.v1.Commit.marks:type_name -> twg.v1.Mark
+	24,  // 62: twg.v1.Mark.stream:type_name -> twg.v1.Stream
+	52,  // 63: twg.v1.Committed.marks:type_name -> twg.v1.CommittedMark
+	24,  // 64: twg.v1.CommittedMark.stream:type_name -> twg.v1.Stream
+	30,  // 65: twg.v1.CommittedMark.error:type_name -> twg.v1.Error
+	30,  // 66: twg.v1.Dropped.error:type_name -> twg.v1.Error
+	24,  // 67: twg.v1.Gap.stream:type_name -> twg.v1.Stream
+	7,   // 68: twg.v1.Gap.cause:type_name -> twg.v1.GapCause
+	61,  // 69: twg.v1.Lag.streams:type_name -> twg.v1.StreamEnd
+	59,  // 70: twg.v1.Lag.topics:type_name -> twg.v1.TopicStates
+	60,  // 71: twg.v1.TopicStates.topics:type_name -> twg.v1.TopicState
+	8,   // 72: twg.v1.TopicState.presence:type_name -> twg.v1.TopicPresence
+	24,  // 73: twg.v1.StreamEnd.stream:type_name -> twg.v1.Stream
+	67,  // 74: twg.v1.SinkCommand.open:type_name -> twg.v1.OpenSink
+	68,  // 75: twg.v1.SinkCommand.batch:type_name -> twg.v1.SinkBatch
+	75,  // 76: twg.v1.SinkCommand.flush:type_name -> twg.v1.Flush
+	63,  // 77: twg.v1.SinkCommand.stop:type_name -> twg.v1.Stop
+	32,  // 78: twg.v1.SinkCommand.ping:type_name -> twg.v1.Ping
+	33,  // 79: twg.v1.SinkCommand.pong:type_name -> twg.v1.Pong
+	37,  // 80: twg.v1.SinkEvent.opened:type_name -> twg.v1.Opened
+	38,  // 81: twg.v1.SinkEvent.credit:type_name -> twg.v1.Credit
+	77,  // 82: twg.v1.SinkEvent.receipt:type_name -> twg.v1.Receipt
+	30,  // 83: twg.v1.SinkEvent.error:type_name -> twg.v1.Error
+	64,  // 84: twg.v1.SinkEvent.stopped:type_name -> twg.v1.Stopped
+	32,  // 85: twg.v1.SinkEvent.ping:type_name -> twg.v1.Ping
+	33,  // 86: twg.v1.SinkEvent.pong:type_name -> twg.v1.Pong
+	76,  // 87: twg.v1.SinkEvent.flushed:type_name -> twg.v1.Flushed
+	31,  // 88: twg.v1.OpenSink.limits:type_name -> twg.v1.Limits
+	9,   // 89: twg.v1.OpenSink.granularity:type_name -> twg.v1.Granularity
+	26,  // 90: twg.v1.SinkBatch.spans:type_name -> twg.v1.Span
+	27,  // 91: twg.v1.SinkBatch.cursors:type_name -> twg.v1.Cursor
+	74,  // 92: twg.v1.SinkBatch.rows:type_name -> twg.v1.RowRange
+	10,  // 93: twg.v1.SinkBatch.shape:type_name -> twg.v1.Shape
+	69,  // 94: twg.v1.SinkBatch.typed:type_name -> twg.v1.Typed
+	70,  // 95: twg.v1.Typed.tables:type_name -> twg.v1.TableRows
+	71,  // 96: twg.v1.Typed.refused:type_name -> twg.v1.Refusal
+	78,  // 97: twg.v1.Receipt.outcomes:type_name -> twg.v1.Outcome
+	11,  // 98: twg.v1.Outcome.kind:type_name -> twg.v1.OutcomeKind
+	79,  // 99: twg.v1.Outcome.rejected:type_name -> twg.v1.RejectedRow
+	5,   // 100: twg.v1.RejectedRow.kind:type_name -> twg.v1.ErrorKind
+	24,  // 101: twg.v1.ReplayRequest.stream:type_name -> twg.v1.Stream
+	31,  // 102: twg.v1.ReplayRequest.limits:type_name -> twg.v1.Limits
+	82,  // 103: twg.v1.ReplayEvent.batch:type_name -> twg.v1.ReplayBatch
+	83,  // 104: twg.v1.ReplayEvent.done:type_name -> twg.v1.ReplayDone
+	30,  // 105: twg.v1.ReplayEvent.error:type_name -> twg.v1.Error
+	26,  // 106: twg.v1.ReplayBatch.spans:type_name -> twg.v1.Span
+	26,  // 107: twg.v1.ReplayDone.read:type_name -> twg.v1.Span
+	24,  // 108: twg.v1.AcquireRequest.streams:type_name -> twg.v1.Stream
+	86,  // 109: twg.v1.AcquireResponse.streams:type_name -> twg.v1.AcquiredEpoch
+	24,  // 110: twg.v1.AcquiredEpoch.stream:type_name -> twg.v1.Stream
+	25,  // 111: twg.v1.AcquiredEpoch.epoch:type_name -> twg.v1.Epoch
+	24,  // 112: twg.v1.CoverageRequest.streams:type_name -> twg.v1.Stream
+	89,  // 113: twg.v1.CoverageResponse.streams:type_name -> twg.v1.StreamCoverage
+	24,  // 114: twg.v1.StreamCoverage.stream:type_name -> twg.v1.Stream
+	28,  // 115: twg.v1.StreamCoverage.held:type_name -> twg.v1.Interval
+	29,  // 116: twg.v1.StreamCoverage.void:type_name -> twg.v1.VoidInterval
+	28,  // 117: twg.v1.StreamCoverage.set_aside:type_name -> twg.v1.Interval
+	24,  // 118: twg.v1.CursorsRequest.streams:type_name -> twg.v1.Stream
+	27,  // 119: twg.v1.CursorsResponse.cursors:type_name -> twg.v1.Cursor
+	93,  // 120: twg.v1.RecordRequest.records:type_name -> twg.v1.CoverageRecord
+	24,  // 121: twg.v1.CoverageRecord.stream:type_name -> twg.v1.Stream
+	25,  // 122: twg.v1.CoverageRecord.epoch:type_name -> twg.v1.Epoch
+	28,  // 123: twg.v1.CoverageRecord.held:type_name -> twg.v1.Interval
+	29,  // 124: twg.v1.CoverageRecord.void:type_name -> twg.v1.VoidInterval
+	28,  // 125: twg.v1.CoverageRecord.set_aside:type_name -> twg.v1.Interval
+	28,  // 126: twg.v1.CoverageRecord.lost:type_name -> twg.v1.Interval
+	24,  // 127: twg.v1.FloorsRequest.streams:type_name -> twg.v1.Stream
+	97,  // 128: twg.v1.FloorsResponse.streams:type_name -> twg.v1.StreamFloors
+	24,  // 129: twg.v1.StreamFloors.stream:type_name -> twg.v1.Stream
+	24,  // 130: twg.v1.RecoveryWindow.stream:type_name -> twg.v1.Stream
+	12,  // 131: twg.v1.RecoveryWindow.state:type_name -> twg.v1.WindowState
+	24,  // 132: twg.v1.WindowsRequest.streams:type_name -> twg.v1.Stream
+	98,  // 133: twg.v1.WindowsResponse.windows:type_name -> twg.v1.RecoveryWindow
+	98,  // 134: twg.v1.PlanWindowsRequest.windows:type_name -> twg.v1.RecoveryWindow
+	98,  // 135: twg.v1.PlanWindowsResponse.inserted:type_name -> twg.v1.RecoveryWindow
+	98,  // 136: twg.v1.ClaimWindowResponse.window:type_name -> twg.v1.RecoveryWindow
+	28,  // 137: twg.v1.CompleteWindowRequest.done:type_name -> twg.v1.Interval
+	12,  // 138: twg.v1.CompleteWindowRequest.state:type_name -> twg.v1.WindowState
+	28,  // 139: twg.v1.CompleteWindowRequest.unrecoverable:type_name -> twg.v1.Interval
+	24,  // 140: twg.v1.StreamsResponse.streams:type_name -> twg.v1.Stream
+	112, // 141: twg.v1.PruneRequest.streams:type_name -> twg.v1.PruneStream
+	24,  // 142: twg.v1.PruneStream.stream:type_name -> twg.v1.Stream
+	114, // 143: twg.v1.PruneResponse.streams:type_name -> twg.v1.PrunedStream
+	24,  // 144: twg.v1.PrunedStream.stream:type_name -> twg.v1.Stream
+	13,  // 145: twg.v1.Plugin.Describe:input_type -> twg.v1.DescribeRequest
+	16,  // 146: twg.v1.Plugin.Configure:input_type -> twg.v1.ConfigureRequest
+	34,  // 147: twg.v1.Source.Run:input_type -> twg.v1.SourceCommand
+	65,  // 148: twg.v1.Sink.Run:input_type -> twg.v1.SinkCommand
+	80,  // 149: twg.v1.Sink.Replay:input_type -> twg.v1.ReplayRequest
+	72,  // 150: twg.v1.Sink.ListRefused:input_type -> twg.v1.ListRefusedRequest
+	84,  // 151: twg.v1.OffsetStore.Acquire:input_type -> twg.v1.AcquireRequest
+	87,  // 152: twg.v1.OffsetStore.Coverage:input_type -> twg.v1.CoverageRequest
+	90,  // 153: twg.v1.OffsetStore.Cursors:input_type -> twg.v1.CursorsRequest
+	92,  // 154: twg.v1.OffsetStore.Record:input_type -> twg.v1.RecordRequest
+	95,  // 155: twg.v1.OffsetStore.Floors:input_type -> twg.v1.FloorsRequest
+	99,  // 156: twg.v1.OffsetStore.Windows:input_type -> twg.v1.WindowsRequest
+	101, // 157: twg.v1.OffsetStore.PlanWindows:input_type -> twg.v1.PlanWindowsRequest
+	103, // 158: twg.v1.OffsetStore.ClaimWindow:input_type -> twg.v1.ClaimWindowRequest
+	105, // 159: twg.v1.OffsetStore.RenewWindow:input_type -> twg.v1.RenewWindowRequest
+	107, // 160: twg.v1.OffsetStore.CompleteWindow:input_type -> twg.v1.CompleteWindowRequest
+	109, // 161: twg.v1.OffsetStore.Streams:input_type -> twg.v1.StreamsRequest
+	111, // 162: twg.v1.OffsetStore.Prune:input_type -> twg.v1.PruneRequest
+	14,  // 163: twg.v1.Plugin.Describe:output_type -> twg.v1.DescribeResponse
+	20,  // 164: twg.v1.Plugin.Configure:output_type -> twg.v1.ConfigureResponse
+	35,  // 165: twg.v1.Source.Run:output_type -> twg.v1.SourceEvent
+	66,  // 166: twg.v1.Sink.Run:output_type -> twg.v1.SinkEvent
+	81,  // 167: twg.v1.Sink.Replay:output_type -> twg.v1.ReplayEvent
+	73,  // 168: twg.v1.Sink.ListRefused:output_type -> twg.v1.RefusedRecord
+	85,  // 169: twg.v1.OffsetStore.Acquire:output_type -> twg.v1.AcquireResponse
+	88,  // 170: twg.v1.OffsetStore.Coverage:output_type -> twg.v1.CoverageResponse
+	91,  // 171: twg.v1.OffsetStore.Cursors:output_type -> twg.v1.CursorsResponse
+	94,  // 172: twg.v1.OffsetStore.Record:output_type -> twg.v1.RecordResponse
+	96,  // 173: twg.v1.OffsetStore.Floors:output_type -> twg.v1.FloorsResponse
+	100, // 174: twg.v1.OffsetStore.Windows:output_type -> twg.v1.WindowsResponse
+	102, // 175: twg.v1.OffsetStore.PlanWindows:output_type -> twg.v1.PlanWindowsResponse
+	104, // 176: twg.v1.OffsetStore.ClaimWindow:output_type -> twg.v1.ClaimWindowResponse
+	106, // 177: twg.v1.OffsetStore.RenewWindow:output_type -> twg.v1.RenewWindowResponse
+	108, // 178: twg.v1.OffsetStore.CompleteWindow:output_type -> twg.v1.CompleteWindowResponse
+	110, // 179: twg.v1.OffsetStore.Streams:output_type -> twg.v1.StreamsResponse
+	113, // 180: twg.v1.OffsetStore.Prune:output_type -> twg.v1.PruneResponse
+	163, // [163:181] is the sub-list for method output_type
+	145, // [145:163] is the sub-list for method input_type
+	145, // [145:145] is the sub-list for extension type_name
+	145, // [145:145] is the sub-list for extension extendee
+	0,   // [0:145] is the sub-list for field type_name
 }
 
 func init() { file_twg_v1_twg_proto_init() }
@@ -7898,7 +8668,7 @@ func file_twg_v1_twg_proto_init() {
 	if File_twg_v1_twg_proto != nil {
 		return
 	}
-	file_twg_v1_twg_proto_msgTypes[18].OneofWrappers = []any{
+	file_twg_v1_twg_proto_msgTypes[21].OneofWrappers = []any{
 		(*SourceCommand_Open)(nil),
 		(*SourceCommand_Credit)(nil),
 		(*SourceCommand_Start)(nil),
@@ -7909,7 +8679,7 @@ func file_twg_v1_twg_proto_init() {
 		(*SourceCommand_Ping)(nil),
 		(*SourceCommand_Pong)(nil),
 	}
-	file_twg_v1_twg_proto_msgTypes[19].OneofWrappers = []any{
+	file_twg_v1_twg_proto_msgTypes[22].OneofWrappers = []any{
 		(*SourceEvent_Opened)(nil),
 		(*SourceEvent_Batch)(nil),
 		(*SourceEvent_Assigned)(nil),
@@ -7927,7 +8697,7 @@ func file_twg_v1_twg_proto_init() {
 		(*SourceEvent_Pong)(nil),
 		(*SourceEvent_Started)(nil),
 	}
-	file_twg_v1_twg_proto_msgTypes[49].OneofWrappers = []any{
+	file_twg_v1_twg_proto_msgTypes[52].OneofWrappers = []any{
 		(*SinkCommand_Open)(nil),
 		(*SinkCommand_Batch)(nil),
 		(*SinkCommand_Flush)(nil),
@@ -7935,7 +8705,7 @@ func file_twg_v1_twg_proto_init() {
 		(*SinkCommand_Ping)(nil),
 		(*SinkCommand_Pong)(nil),
 	}
-	file_twg_v1_twg_proto_msgTypes[50].OneofWrappers = []any{
+	file_twg_v1_twg_proto_msgTypes[53].OneofWrappers = []any{
 		(*SinkEvent_Opened)(nil),
 		(*SinkEvent_Credit)(nil),
 		(*SinkEvent_Receipt)(nil),
@@ -7945,7 +8715,7 @@ func file_twg_v1_twg_proto_init() {
 		(*SinkEvent_Pong)(nil),
 		(*SinkEvent_Flushed)(nil),
 	}
-	file_twg_v1_twg_proto_msgTypes[60].OneofWrappers = []any{
+	file_twg_v1_twg_proto_msgTypes[68].OneofWrappers = []any{
 		(*ReplayEvent_Batch)(nil),
 		(*ReplayEvent_Done)(nil),
 		(*ReplayEvent_Error)(nil),
@@ -7956,7 +8726,7 @@ func file_twg_v1_twg_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_twg_v1_twg_proto_rawDesc), len(file_twg_v1_twg_proto_rawDesc)),
 			NumEnums:      13,
-			NumMessages:   94,
+			NumMessages:   102,
 			NumExtensions: 0,
 			NumServices:   4,
 		},

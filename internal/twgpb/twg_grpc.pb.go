@@ -282,8 +282,9 @@ var Source_ServiceDesc = grpc.ServiceDesc{
 }
 
 const (
-	Sink_Run_FullMethodName    = "/twg.v1.Sink/Run"
-	Sink_Replay_FullMethodName = "/twg.v1.Sink/Replay"
+	Sink_Run_FullMethodName         = "/twg.v1.Sink/Run"
+	Sink_Replay_FullMethodName      = "/twg.v1.Sink/Replay"
+	Sink_ListRefused_FullMethodName = "/twg.v1.Sink/ListRefused"
 )
 
 // SinkClient is the client API for Sink service.
@@ -295,6 +296,8 @@ type SinkClient interface {
 	Run(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[SinkCommand, SinkEvent], error)
 	// Only with capability replayable.
 	Replay(ctx context.Context, in *ReplayRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ReplayEvent], error)
+	// Only with capability keeps_refused. It may run beside a session.
+	ListRefused(ctx context.Context, in *ListRefusedRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[RefusedRecord], error)
 }
 
 type sinkClient struct {
@@ -337,6 +340,25 @@ func (c *sinkClient) Replay(ctx context.Context, in *ReplayRequest, opts ...grpc
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Sink_ReplayClient = grpc.ServerStreamingClient[ReplayEvent]
 
+func (c *sinkClient) ListRefused(ctx context.Context, in *ListRefusedRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[RefusedRecord], error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	stream, err := c.cc.NewStream(ctx, &Sink_ServiceDesc.Streams[2], Sink_ListRefused_FullMethodName, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	x := &grpc.GenericClientStream[ListRefusedRequest, RefusedRecord]{ClientStream: stream}
+	if err := x.ClientStream.SendMsg(in); err != nil {
+		return nil, err
+	}
+	if err := x.ClientStream.CloseSend(); err != nil {
+		return nil, err
+	}
+	return x, nil
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type Sink_ListRefusedClient = grpc.ServerStreamingClient[RefusedRecord]
+
 // SinkServer is the server API for Sink service.
 // All implementations must embed UnimplementedSinkServer
 // for forward compatibility.
@@ -346,6 +368,8 @@ type SinkServer interface {
 	Run(grpc.BidiStreamingServer[SinkCommand, SinkEvent]) error
 	// Only with capability replayable.
 	Replay(*ReplayRequest, grpc.ServerStreamingServer[ReplayEvent]) error
+	// Only with capability keeps_refused. It may run beside a session.
+	ListRefused(*ListRefusedRequest, grpc.ServerStreamingServer[RefusedRecord]) error
 	mustEmbedUnimplementedSinkServer()
 }
 
@@ -361,6 +385,9 @@ func (UnimplementedSinkServer) Run(grpc.BidiStreamingServer[SinkCommand, SinkEve
 }
 func (UnimplementedSinkServer) Replay(*ReplayRequest, grpc.ServerStreamingServer[ReplayEvent]) error {
 	return status.Error(codes.Unimplemented, "method Replay not implemented")
+}
+func (UnimplementedSinkServer) ListRefused(*ListRefusedRequest, grpc.ServerStreamingServer[RefusedRecord]) error {
+	return status.Error(codes.Unimplemented, "method ListRefused not implemented")
 }
 func (UnimplementedSinkServer) mustEmbedUnimplementedSinkServer() {}
 func (UnimplementedSinkServer) testEmbeddedByValue()              {}
@@ -401,6 +428,17 @@ func _Sink_Replay_Handler(srv interface{}, stream grpc.ServerStream) error {
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Sink_ReplayServer = grpc.ServerStreamingServer[ReplayEvent]
 
+func _Sink_ListRefused_Handler(srv interface{}, stream grpc.ServerStream) error {
+	m := new(ListRefusedRequest)
+	if err := stream.RecvMsg(m); err != nil {
+		return err
+	}
+	return srv.(SinkServer).ListRefused(m, &grpc.GenericServerStream[ListRefusedRequest, RefusedRecord]{ServerStream: stream})
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type Sink_ListRefusedServer = grpc.ServerStreamingServer[RefusedRecord]
+
 // Sink_ServiceDesc is the grpc.ServiceDesc for Sink service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -418,6 +456,11 @@ var Sink_ServiceDesc = grpc.ServiceDesc{
 		{
 			StreamName:    "Replay",
 			Handler:       _Sink_Replay_Handler,
+			ServerStreams: true,
+		},
+		{
+			StreamName:    "ListRefused",
+			Handler:       _Sink_ListRefused_Handler,
 			ServerStreams: true,
 		},
 	},

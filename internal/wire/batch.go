@@ -1,6 +1,8 @@
 package wire
 
 import (
+	"cmp"
+
 	"github.com/twg-io/twg/internal/twgpb"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/frame"
@@ -24,15 +26,19 @@ func toSinkBatch(session uint64, b *sdk.Batch) *twgpb.SinkBatch {
 	if b.Rows != nil && len(b.Rows) == 0 {
 		out.Rows = noRows
 	}
+	if b.Typed != nil {
+		out.Shape, out.Typed = twgpb.Shape_SHAPE_TABLE, toTyped(b.Typed)
+	}
 	return out
 }
 
 func fromSinkBatch(b *twgpb.SinkBatch) (*sdk.Batch, error) {
-	if b.Shape != twgpb.Shape_SHAPE_RAW && b.Shape != twgpb.Shape_SHAPE_UNSPECIFIED {
-		return nil, violation("batch %d has shape %d, which was not agreed on", b.Seq, b.Shape)
+	typed, frame, err := splitPayload(b)
+	if err != nil {
+		return nil, err
 	}
-	out := &sdk.Batch{Seq: b.Seq, IDs: b.Ids}
-	if err := fill(out, b.Spans, b.Cursors, b.Payload); err != nil {
+	out := &sdk.Batch{Seq: b.Seq, IDs: b.Ids, Typed: typed}
+	if err := fill(out, b.Spans, b.Cursors, frame); err != nil {
 		return nil, err
 	}
 	n := records(out.Frame)
@@ -41,7 +47,7 @@ func fromSinkBatch(b *twgpb.SinkBatch) (*sdk.Batch, error) {
 	}
 	rows, err := fromRowRanges(b.Rows, n)
 	out.Rows = rows
-	return out, err
+	return out, cmp.Or(err, checkRefusals(out))
 }
 
 func toReplayBatch(b *sdk.Batch) *twgpb.ReplayBatch {

@@ -25,7 +25,7 @@ func toCapabilities(c sdk.Capabilities) *twgpb.Capabilities {
 	return &twgpb.Capabilities{
 		Position: regimes[c.Position], Origin: origins[c.Origin],
 		Durable: c.Durable, DurableFlush: c.DurableFlush, Replayable: c.Replayable, OffsetStore: c.OffsetStore, OwnCoverage: c.OwnCoverage, Fencing: c.Fencing,
-		Idempotent: c.Idempotent, AppendOnly: c.AppendOnly,
+		Idempotent: c.Idempotent, AppendOnly: c.AppendOnly, Upserts: c.Upserts, KeepsRefused: c.KeepsRefused,
 		Shapes:        each(c.Shapes, func(s sdk.Shape) string { return string(s) }),
 		MaxBatchBytes: c.MaxBatchBytes, HoldsUntilClose: c.HoldsUntilClose, Targets: c.Targets, CanonicalTargets: c.CanonicalTargets,
 		GivesUp: c.GivesUp,
@@ -39,7 +39,7 @@ func toCapabilities(c sdk.Capabilities) *twgpb.Capabilities {
 func fromCapabilities(c *twgpb.Capabilities) (sdk.Capabilities, error) {
 	out := sdk.Capabilities{
 		Durable: c.GetDurable(), DurableFlush: c.GetDurableFlush(), Replayable: c.GetReplayable(), OffsetStore: c.GetOffsetStore(), OwnCoverage: c.GetOwnCoverage(), Fencing: c.GetFencing(),
-		Idempotent: c.GetIdempotent(), AppendOnly: c.GetAppendOnly(),
+		Idempotent: c.GetIdempotent(), AppendOnly: c.GetAppendOnly(), Upserts: c.GetUpserts(), KeepsRefused: c.GetKeepsRefused(),
 		Shapes:        each(c.GetShapes(), func(s string) sdk.Shape { return sdk.Shape(s) }),
 		MaxBatchBytes: c.GetMaxBatchBytes(), HoldsUntilClose: c.GetHoldsUntilClose(), Targets: c.GetTargets(), CanonicalTargets: c.GetCanonicalTargets(),
 		GivesUp: c.GetGivesUp(),

@@ -1,13 +1,17 @@
 package wire
 
-import "google.golang.org/grpc/mem"
+import (
+	"sync/atomic"
+
+	"google.golang.org/grpc/mem"
+)
 
 // carrier moves a batch's payload. Inline, in the message, is the one that
 // every plugin must have; a shared-memory slot can be another.
 type carrier interface {
 	// attach returns the buffers of a message: head, then the payload. release
 	// is called once when the payload's memory is no longer read.
-	attach(head *[]byte, payload []byte, release func()) mem.BufferSlice
+	attach(head *[]byte, payload [][]byte, release func()) mem.BufferSlice
 	// take returns the payload of n bytes at r, in memory that recycle takes.
 	take(r *reader, n int) []byte
 }
@@ -19,13 +23,37 @@ type inline struct{}
 // (gRPC does not count references of buffers below its own threshold).
 const smallPayload = 4 << 10
 
-func (inline) attach(head *[]byte, payload []byte, release func()) mem.BufferSlice {
-	if len(payload) < smallPayload {
-		*head = append(*head, payload...)
-		release()
-		return mem.BufferSlice{mem.NewBuffer(head, pool)}
+func (inline) attach(head *[]byte, payload [][]byte, release func()) mem.BufferSlice {
+	if len(payload[0]) < smallPayload {
+		*head, payload = append(*head, payload[0]...), payload[1:]
 	}
-	return mem.BufferSlice{mem.NewBuffer(head, pool), mem.NewBuffer(&payload, onFree(release))}
+	done := after(len(payload)+1, release)
+	defer done()
+	out := mem.BufferSlice{mem.NewBuffer(head, pool)}
+	for _, part := range payload {
+		out = append(out, lend(part, done))
+	}
+	return out
+}
+
+// lend returns a buffer with the bytes of part, and calls done once part is no
+// longer read.
+func lend(part []byte, done func()) mem.Buffer {
+	if len(part) < smallPayload {
+		defer done()
+		return mem.Copy(part, pool)
+	}
+	return mem.NewBuffer(&part, onFree(done))
+}
+
+// after returns a function whose nth call calls f.
+func after(n int, f func()) func() {
+	var calls atomic.Int64
+	return func() {
+		if calls.Add(1) == int64(n) {
+			f()
+		}
+	}
 }
 
 func (inline) take(r *reader, n int) []byte {

@@ -3,6 +3,7 @@ package wire
 import (
 	"context"
 	"slices"
+	"sync/atomic"
 
 	"google.golang.org/grpc"
 
@@ -15,6 +16,8 @@ type Client struct {
 	conn grpc.ClientConnInterface
 	desc sdk.Description
 	opt  Options
+	// typed: the plugin is a typed sink, and has agreed to the feature for that.
+	typed atomic.Bool
 }
 
 // Dial asks the plugin behind conn what it is.
@@ -27,7 +30,7 @@ func Dial(ctx context.Context, conn grpc.ClientConnInterface, opt Options) (*Cli
 	if err != nil {
 		return nil, err
 	}
-	return &Client{conn, desc, opt}, nil
+	return &Client{conn: conn, desc: desc, opt: opt}, nil
 }
 
 // Describe returns what the plugin said when it was dialled.
@@ -36,7 +39,7 @@ func (c *Client) Describe() sdk.Description { return c.desc }
 // Configure gives the plugin its settings. An error means that the plugin did
 // not answer; what is wrong with the settings stands in the diagnostics.
 func (c *Client) Configure(ctx context.Context, s sdk.Settings) (sdk.Capabilities, sdk.Diagnostics, error) {
-	r, err := twgpb.NewPluginClient(c.conn).Configure(ctx, &twgpb.ConfigureRequest{Settings: s.JSON(), Features: features})
+	r, err := twgpb.NewPluginClient(c.conn).Configure(ctx, &twgpb.ConfigureRequest{Settings: s.JSON(), Features: features, Contracts: each(s.Contracts(), toContract)})
 	if err != nil {
 		return sdk.Capabilities{}, nil, fromStatus("configure plugin "+c.desc.Name, err)
 	}
@@ -44,6 +47,10 @@ func (c *Client) Configure(ctx context.Context, s sdk.Settings) (sdk.Capabilitie
 	caps, err := fromCapabilities(r.Capabilities)
 	if err == nil && caps.DurableFlush && !slices.Contains(r.Features, featureWritten) {
 		err = violation("plugin %s declares durable_flush without the feature %q", c.desc.Name, featureWritten)
+	}
+	c.typed.Store(caps.Typed() && slices.Contains(r.Features, featureTable))
+	if caps.Typed() && !c.typed.Load() && len(s.Contracts()) > 0 {
+		diags.Errorf("", "the plugin cannot take typed batches", `It asks for tables but does not know the protocol's feature "table". Install a newer build of it.`)
 	}
 	return caps, diags, err
 }

@@ -5,8 +5,11 @@ import "slices"
 // featureWritten: the outcome WRITTEN, and the event Flushed.
 const featureWritten = "written"
 
+// featureTable: contracts, batches of shape TABLE, and ListRefused.
+const featureTable = "table"
+
 // features are what this build can do beyond version 1's base.
-var features = []string{featureWritten}
+var features = []string{featureWritten, featureTable}
 
 // agreed is the part of what the other side named that this side knows.
 func agreed(named []string) []string {

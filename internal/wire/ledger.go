@@ -48,7 +48,10 @@ func (l *ledger) add(b *sdk.Batch, sent chan struct{}) (*entry, error) {
 	if len(b.Spans) == 0 {
 		return nil, violation("batch %d has no spans", b.Seq)
 	}
-	e := &entry{spans: make([]pending, len(b.Spans)), left: len(b.Spans), batch: b, sent: sent, held: 2}
+	e := &entry{spans: make([]pending, len(b.Spans)), left: len(b.Spans), sent: sent, held: 2}
+	if sent == nil {
+		e.batch = b
+	}
 	for i, s := range b.Spans {
 		e.spans[i].Span = s
 	}

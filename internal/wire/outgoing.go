@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/twg-io/twg/internal/twgpb"
+	"github.com/twg-io/twg/sdk"
 )
 
 // The fields of the outer messages that hold a batch, and of a batch that
@@ -24,28 +25,44 @@ const (
 type outgoing struct {
 	field   int           // of the outer message
 	inner   proto.Message // with an empty payload
-	payload []byte
-	release func() // once, when payload is no longer read
+	payload [][]byte      // in parts, which travel as one field
+	release func()        // once, when payload is no longer read
 }
 
 func outgoingSource(b *twgpb.SourceBatch, frame []byte, release func()) *outgoing {
-	return &outgoing{fieldSourceBatch, b, frame, release}
+	return &outgoing{fieldSourceBatch, b, [][]byte{frame}, release}
 }
 
 func outgoingSink(b *twgpb.SinkBatch, frame []byte, release func()) *outgoing {
-	return &outgoing{fieldSinkBatch, b, frame, release}
+	return &outgoing{fieldSinkBatch, b, [][]byte{frame}, release}
 }
 
 func outgoingReplay(b *twgpb.ReplayBatch, frame []byte, release func()) *outgoing {
-	return &outgoing{fieldReplayBatch, b, frame, release}
+	return &outgoing{fieldReplayBatch, b, [][]byte{frame}, release}
+}
+
+func outgoingTyped(m *twgpb.SinkBatch, b *sdk.Batch, release func()) *outgoing {
+	o := outgoingSink(m, b.Frame.Bytes(), release)
+	for _, t := range b.Typed.Tables {
+		o.payload = append(o.payload, t.Arrow)
+	}
+	return o
+}
+
+// length is that of the payload.
+func (o *outgoing) length() (n int) {
+	for _, part := range o.payload {
+		n += len(part)
+	}
+	return n
 }
 
 // size is that of the whole message.
 func (o *outgoing) size() (inner, total int) {
 	inner = proto.Size(o.inner)
 	total = inner
-	if len(o.payload) > 0 {
-		total += protowire.SizeTag(fieldPayload) + protowire.SizeBytes(len(o.payload))
+	if o.length() > 0 {
+		total += protowire.SizeTag(fieldPayload) + protowire.SizeBytes(o.length())
 	}
 	return inner, total
 }
@@ -56,16 +73,16 @@ func (o *outgoing) marshal(c carrier) (mem.BufferSlice, error) {
 		return nil, fmt.Errorf("send batch: %d bytes, the transport carries %d at most; lower max_record_bytes", total, MaxMessageBytes)
 	}
 	// Room for the two tags and lengths, and for a payload that is copied.
-	head := pool.Get(inner + 32 + min(len(o.payload), smallPayload))
+	head := pool.Get(inner + 32 + min(o.length(), smallPayload))
 	b := protowire.AppendTag((*head)[:0], protowire.Number(o.field), protowire.BytesType)
 	b = protowire.AppendVarint(b, uint64(total))
 	b, err := proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(b, o.inner)
 	if err != nil {
 		return nil, err
 	}
-	if len(o.payload) > 0 {
+	if o.length() > 0 {
 		b = protowire.AppendTag(b, fieldPayload, protowire.BytesType)
-		b = protowire.AppendVarint(b, uint64(len(o.payload)))
+		b = protowire.AppendVarint(b, uint64(o.length()))
 	}
 	*head = b
 	return c.attach(head, o.payload, o.release), nil

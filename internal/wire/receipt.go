@@ -62,12 +62,24 @@ func checkOutcome(seq uint64, o placed) error {
 			return violation("batch %d: the rejected position %d is not in [%d,%d) of %s", seq, r.Position, o.From, o.Next, o.Stream)
 		}
 	}
+	return checkKept(seq, o)
+}
+
+func checkKept(seq uint64, o placed) error {
+	if len(o.Kept) > 0 && o.Kind != sdk.Durable && o.Kind != sdk.Written {
+		return violation("batch %d: the outcome of %s is %s and names %d kept records", seq, o.Stream, o.Kind, len(o.Kept))
+	}
+	for _, p := range o.Kept {
+		if p < o.From || p >= o.Next {
+			return violation("batch %d: the kept position %d is not in [%d,%d) of %s", seq, p, o.From, o.Next, o.Stream)
+		}
+	}
 	return nil
 }
 
 func toReceipt(session, seq uint64, spans []pending, outcomes []placed) *twgpb.Receipt {
 	return &twgpb.Receipt{Session: session, Seq: seq, Outcomes: each(outcomes, func(o placed) *twgpb.Outcome {
-		out := &twgpb.Outcome{Span: uint32(o.span), Kind: twgpb.OutcomeKind(o.Kind), Reason: text(o.Reason), Rejected: each(o.Rejected, toRejected)}
+		out := &twgpb.Outcome{Span: uint32(o.span), Kind: twgpb.OutcomeKind(o.Kind), Reason: text(o.Reason), Rejected: each(o.Rejected, toRejected), Kept: o.Kept}
 		if s := spans[o.span]; o.From != s.From || o.Next != s.Next {
 			out.From, out.Next = o.From, o.Next
 		}
@@ -87,7 +99,7 @@ func fromReceipt(r *twgpb.Receipt, spans []pending) ([]placed, error) {
 		}
 		s := spans[o.Span].Span
 		out := placed{int(o.Span), sdk.Outcome{Stream: s.Stream, Run: s.Run, From: o.From, Next: o.Next, Kind: sdk.OutcomeKind(o.Kind), Reason: o.Reason,
-			Rejected: each(o.Rejected, fromRejected)}}
+			Rejected: each(o.Rejected, fromRejected), Kept: o.Kept}}
 		if o.From == 0 && o.Next == 0 {
 			out.From, out.Next = s.From, s.Next
 		}

@@ -29,6 +29,8 @@ type Server struct {
 	once   sync.Once
 	// written: the host knows the feature of that name.
 	written atomic.Bool
+	// typed: the plugin is a typed sink, and the host knows the feature for that.
+	typed atomic.Bool
 
 	receivers sync.WaitGroup
 }
@@ -145,8 +147,9 @@ func (p pluginServer) Describe(context.Context, *twgpb.DescribeRequest) (*twgpb.
 
 // Configure agrees to the features that both sides know.
 func (p pluginServer) Configure(_ context.Context, r *twgpb.ConfigureRequest) (*twgpb.ConfigureResponse, error) {
-	caps, diags := p.s.plugin.Configure(sdk.NewSettings(r.Settings))
+	caps, diags := p.s.plugin.Configure(sdk.NewSettings(r.Settings).WithContracts(each(r.Contracts, fromContract)))
 	both := agreed(r.Features)
+	p.s.typed.Store(caps.Typed() && slices.Contains(both, featureTable))
 	p.s.written.Store(slices.Contains(both, featureWritten))
 	if !p.s.written.Load() {
 		caps.DurableFlush = false

@@ -15,6 +15,8 @@ func (r *sinkRun) batch(m *twgpb.SinkBatch) error {
 		return violation("batch %d after Stop", m.GetSeq())
 	case m.GetSession() != r.open.Session:
 		return violation("batch %d is of session %d, this is session %d", m.GetSeq(), m.GetSession(), r.open.Session)
+	case m.Shape == twgpb.Shape_SHAPE_TABLE && !r.server.s.typed.Load():
+		return violation("batch %d is typed, which was not agreed on", m.GetSeq())
 	}
 	b, err := fromSinkBatch(m)
 	if err != nil {

@@ -16,7 +16,7 @@ type sinkClient struct {
 
 // Open begins a session on the plugin's process; ctx bounds Open only.
 func (c sinkClient) Open(ctx context.Context, ses sdk.Session) (sdk.Writer, error) {
-	s := &sinkSession{session: newSession(ctx), ses: ses, caps: c.caps, credit: newCredit(true), ledger: newLedger(ses.Granularity)}
+	s := &sinkSession{session: newSession(ctx), ses: ses, caps: c.caps, typed: c.c.typed.Load(), credit: newCredit(true), ledger: newLedger(ses.Granularity)}
 	stream, err := twgpb.NewSinkClient(c.c.conn).Run(s.ctx)
 	if err != nil {
 		return nil, fromStatus("open sink "+c.c.desc.Name, err)
@@ -37,6 +37,7 @@ type sinkSession struct {
 	*session
 	ses    sdk.Session
 	caps   sdk.Capabilities
+	typed  bool
 	stream twgpb.Sink_RunClient
 	credit *credit
 	ledger *ledger
@@ -50,14 +51,21 @@ func (s *sinkSession) beat(ping *twgpb.Ping, pong *twgpb.Pong) error {
 }
 
 // Write blocks while the sink has granted no credit. b's memory is read until
-// its last outcome, or the session's end.
+// its last outcome, or the session's end. A typed batch was made for this one
+// write, and is released as soon as it is sent.
 func (s *sinkSession) Write(ctx context.Context, b *sdk.Batch) error {
+	if b.Typed != nil && !s.typed {
+		return sdk.Errorf(sdk.KindFatal, "send batch", "the sink has not agreed to typed batches")
+	}
 	if err := s.credit.take(ctx, s.ctx, b.Bytes()); err != nil {
 		return err
 	}
 	sent := make(chan struct{})
 	if _, err := s.ledger.add(b, sent); err != nil {
 		return err
+	}
+	if b.Typed != nil {
+		return s.send(outgoingTyped(toSinkBatch(s.ses.ID, b), b, func() { b.Release(); close(sent) }))
 	}
 	return s.send(outgoingSink(toSinkBatch(s.ses.ID, b), b.Frame.Bytes(), func() { close(sent) }))
 }
