@@ -20,6 +20,14 @@ var rules = []rule{
 		},
 	},
 	{
+		"the ledger decides and does nothing else, so that every store can share it: no I/O, no randomness of its own",
+		oneOf("sdk/ledger"),
+		func(_, imp string) bool {
+			return !oneOf("./sdk", "./sdk/frame", "./sdk/coverage", "cmp", "context", "encoding/binary", "fmt", "hash/crc32",
+				"iter", "maps", "slices", "sort", "strings", "sync", "time", "unicode/utf8")(imp)
+		},
+	},
+	{
 		"an SDK that drags in the host makes every plugin as large as the host; the acceptance suite is for tests and starts processes as the host does",
 		func(pkg string) bool { return below("sdk")(pkg) && !below("sdk/plugintest")(pkg) },
 		func(_, imp string) bool { return below("./host", "./plugins", "./cmd")(imp) },
@@ -130,7 +138,7 @@ var rules = []rule{
 	},
 	{
 		"tests' tools stay in tests",
-		func(pkg string) bool { return pkg != "sdk/plugintest" && pkg != "test/rig" },
+		func(pkg string) bool { return pkg != "sdk/plugintest" && pkg != "test/rig" && pkg != "test/lockstep" },
 		func(_, imp string) bool {
 			return below("testing", "pgregory.net/rapid", "github.com/rogpeppe/go-internal")(imp)
 		},

@@ -51,6 +51,9 @@ func nodeStyle(f *file, n ast.Node) string {
 		if f.test && isSelector(n.Fun, "t", "Skip", "Skipf", "SkipNow") {
 			return "a test that is left out proves nothing"
 		}
+		if f.pkg == "sdk/ledger" && !f.test && isSelector(n.Fun, "time", "Now", "Since", "Until") {
+			return "the ledger's clock is passed in"
+		}
 		if f.test && isSelector(n.Fun, "time", "Sleep") && !f.maySleep(n) {
 			return "a test waits for something: it polls in a loop or runs in a synctest bubble"
 		}

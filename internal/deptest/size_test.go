@@ -32,6 +32,7 @@ func TestStyleBites(t *testing.T) {
 		{"x/x_test.go", "package x\nimport \"testing/synctest\"\nfunc f() { time.Sleep(1) }\n", ""},
 		{"x/x.go", "package x\nfunc f() { time.Sleep(1) }\n", ""},
 		{"x/x_test.go", "package x\nfunc f() { t.Skip() }\n", "proves nothing"},
+		{"sdk/ledger/x.go", "package x\nvar t = time.Now()\n", "passed in"},
 		{"host/ackgate/x.go", "package x\nfunc f() { go f() }\n", "no goroutines"},
 	} {
 		f, err := parse(c.name, []byte(c.src))
