@@ -9,6 +9,7 @@ import (
 	"github.com/twg-io/twg/plugins/parquet/linklog"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
+	"github.com/twg-io/twg/sdk/ledger"
 )
 
 // Claim is that a write may be made: the epoch is its stream's current one.
@@ -35,21 +36,14 @@ func (l *Log) Missing(s sdk.Stream, i coverage.Interval) []coverage.Interval {
 	}
 	l.state.RLock()
 	defer l.state.RUnlock()
-	return l.st.peek(s).missing(i)
-}
-
-// missing leaves out what lies below the raw floor: what was pruned would come
-// back.
-func (p *stream) missing(i coverage.Interval) []coverage.Interval {
-	i.From = max(i.From, p.rawFloor())
-	return p.set.Missing(i)
+	return l.st.peek(s).Missing(i)
 }
 
 // covered is the coverage of one stream as far as commits have been read.
 func (l *Log) covered(s sdk.Stream) *coverage.Set {
 	l.state.RLock()
 	defer l.state.RUnlock()
-	return l.st.peek(s).set.Clone()
+	return l.st.peek(s).Set.Clone()
 }
 
 // UsefulCursors leaves out the cursors of one stream that will not be needed
@@ -59,7 +53,7 @@ func (l *Log) UsefulCursors(s sdk.Stream, cs []sdk.Cursor, spans []coverage.Inte
 	for _, i := range spans {
 		set.AddHeld(i)
 	}
-	return UsefulCursors(cs, set)
+	return ledger.UsefulCursors(cs, set)
 }
 
 // NewCommitID returns a random commit_id.
@@ -114,7 +108,7 @@ func (l *Log) refusal(f *footer.Footer, claims []Claim) *Rollback {
 		}
 	}
 	for _, s := range f.Spans {
-		if m := l.st.peek(s.Stream).missing(s.Interval); useCoverage && (len(m) != 1 || m[0] != s.Interval) {
+		if m := l.st.peek(s.Stream).Missing(s.Interval); useCoverage && (len(m) != 1 || m[0] != s.Interval) {
 			rb.Overlap = true
 		}
 	}

@@ -351,8 +351,8 @@ func TestCheckpointKeepsEverything(t *testing.T) {
 		m.Delete(FileName(n))
 	}
 	after := open(t, m).st
-	delete(after.streams, streamB)
-	before.Epochs[0].Owner = after.streams[streamA].owner // JSON is UTF-8
+	before.Spans = append(before.Spans, footer.Span{Stream: streamB, Interval: coverage.Interval{Next: 1}})
+	before.Epochs[0].Owner = after.peek(streamA).Owner // JSON is UTF-8
 	now := after.whole()
 	now.CommitID = before.CommitID
 	if a, b := fmt.Sprintf("%+v", now), fmt.Sprintf("%+v", before); a != b {

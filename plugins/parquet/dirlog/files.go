@@ -53,7 +53,7 @@ func (l *Log) Pieces(ctx context.Context, s sdk.Stream, in coverage.Interval) ([
 		if err := l.files.refresh(ctx, l.log); err != nil {
 			return err
 		}
-		out = l.files.within(s, l.st.peek(s).set.HeldWithin(in))
+		out = l.files.within(s, l.st.peek(s).Set.HeldWithin(in))
 		return nil
 	})
 	return out, linklog.OpError("look for files in "+l.Path(), err)

@@ -8,7 +8,6 @@ import (
 	"github.com/twg-io/twg/plugins/parquet/linklog"
 	"github.com/twg-io/twg/plugins/parquet/rawfile"
 	"github.com/twg-io/twg/sdk"
-	"github.com/twg-io/twg/sdk/coverage"
 )
 
 // Prune removes the oldest files, as far as all that they hold may go. First a
@@ -59,18 +58,11 @@ func (p *pruner) run(ctx context.Context, dryRun bool) error {
 
 // without is the state as a checkpoint in which nothing is held below floors.
 func (st *state) without(floors map[sdk.Stream]int64) *footer.Footer {
-	after := newState()
-	for s, p := range st.streams {
-		q := &stream{epoch: p.epoch, owner: p.owner, cursors: p.cursors}
-		floor := floors[s]
-		for _, v := range p.set.Voids() {
-			q.set.AddVoid(v)
-		}
-		for _, i := range p.set.Held() {
-			q.set.AddVoid(coverage.Void{Interval: coverage.Interval{From: i.From, Next: min(i.Next, floor)}, Reason: coverage.Pruned})
-			q.set.AddHeld(coverage.Interval{From: max(i.From, floor), Next: i.Next})
-		}
-		after.streams[s] = q
+	c := st.Snapshot()
+	for s, floor := range floors {
+		c.Deltas = append(c.Deltas, st.peek(s).Pruning(floor))
 	}
+	after := newState()
+	after.Apply(c)
 	return after.whole()
 }

@@ -36,8 +36,8 @@ func (p *pruner) plan(ctx context.Context) error {
 	}
 	old = p.cut(old)
 	p.floors, p.rows, p.rises, p.below = map[sdk.Stream]int64{}, map[sdk.Stream]int64{}, false, 0
-	for s, st := range p.log.st.streams {
-		p.floors[s] = st.rawFloor()
+	for _, s := range p.log.st.begin().Streams() {
+		p.floors[s] = p.log.st.peek(s).Floor
 	}
 	for _, n := range old {
 		p.below = n + 1
@@ -82,11 +82,11 @@ func (p *pruner) goes(n uint64) (bool, error) {
 	for _, s := range p.log.files.commits[n].spans {
 		st := p.log.st.peek(s.Stream)
 		a, asked := p.asked[s.Stream]
-		if s.Next <= st.rawFloor() {
+		if s.Next <= st.Floor {
 			continue // a Prune that died has left it
 		}
 		// What lies behind a hole is not the stream's beginning.
-		if !asked || s.Next > min(a.Below, st.set.FirstHole()) {
+		if !asked || s.Next > min(a.Below, st.Set.FirstHole()) {
 			return false, nil
 		}
 		if a.OlderThan.IsZero() {

@@ -2,14 +2,11 @@ package dirlog
 
 import (
 	"context"
-	"crypto/rand"
-	"fmt"
 
 	"github.com/twg-io/twg/internal/faultpoint"
 	"github.com/twg-io/twg/plugins/parquet/footer"
 	"github.com/twg-io/twg/plugins/parquet/linklog"
 	"github.com/twg-io/twg/sdk"
-	"github.com/twg-io/twg/sdk/coverage"
 )
 
 // Acquire issues a new epoch for each stream: a commit of no rows, durable
@@ -24,10 +21,12 @@ func (l *Log) Acquire(ctx context.Context, owner string, streams []sdk.Stream) (
 		return nil, nil
 	}
 	var out []sdk.Acquired
-	err := l.log.Append(ctx, func() (*Temp, *footer.Footer, error) {
-		f := &footer.Footer{Kind: footer.Acquire}
-		out = l.nextEpochs(owner, streams, f)
-		return l.plain(f)
+	err := l.log.Append(ctx, func() (_ *Temp, _ *footer.Footer, err error) {
+		tx := l.st.begin()
+		if out, err = tx.Acquire(owner, streams); err != nil {
+			return nil, nil, err
+		}
+		return l.plain(footerOf(footer.Acquire, tx.Change()))
 	})
 	faultpoint.Hit("acquire")
 	if err != nil {
@@ -36,26 +35,12 @@ func (l *Log) Acquire(ctx context.Context, owner string, streams []sdk.Stream) (
 	return out, nil
 }
 
-func (l *Log) nextEpochs(owner string, streams []sdk.Stream, f *footer.Footer) []sdk.Acquired {
-	var out []sdk.Acquired
-	for _, s := range streams {
-		p := l.st.peek(s)
-		e := sdk.Epoch{Number: p.epoch.Number + 1}
-		rand.Read(e.Token[:])
-		out = append(out, sdk.Acquired{Stream: s, Epoch: e, Previous: p.owner})
-		f.Epochs = append(f.Epochs, footer.Epoch{Stream: s, Epoch: e, Owner: owner})
-	}
-	return out
-}
-
 // Coverage reads what the log holds now of each stream, and makes that
 // durable before it returns.
 func (l *Log) Coverage(ctx context.Context, streams []sdk.Stream) ([]sdk.StreamCoverage, error) {
 	var out []sdk.StreamCoverage
 	err := l.log.Current(ctx, func() error {
-		for _, s := range streams {
-			out = append(out, sdk.StreamCoverage{Stream: s, Set: l.st.peek(s).set.Clone()})
-		}
+		out = l.st.begin().Coverage(sdk.LaneRaw, streams)
 		return nil
 	})
 	return out, linklog.OpError("read coverage of "+l.Path(), err)
@@ -66,16 +51,7 @@ func (l *Log) Coverage(ctx context.Context, streams []sdk.Stream) ([]sdk.StreamC
 func (l *Log) Cursors(ctx context.Context, streams []sdk.Stream) ([]sdk.Cursor, error) {
 	var out []sdk.Cursor
 	err := l.log.Current(ctx, func() error {
-		for _, s := range streams {
-			p := l.st.peek(s)
-			hole := p.set.FirstHole()
-			for i := len(p.cursors) - 1; i >= 0; i-- {
-				if p.cursors[i].Position <= hole {
-					out = append(out, p.cursors[i])
-					break
-				}
-			}
-		}
+		out = l.st.begin().Cursors(streams)
 		return nil
 	})
 	return out, linklog.OpError("read cursors of "+l.Path(), err)
@@ -98,28 +74,14 @@ func (l *Log) Record(ctx context.Context, records []sdk.CoverageRecord) error {
 }
 
 func (l *Log) recordFooter(records []sdk.CoverageRecord) (*footer.Footer, error) {
-	f := &footer.Footer{Kind: footer.Record}
+	tx := l.st.begin()
+	if err := tx.Record(sdk.LaneRaw, records); err != nil {
+		return nil, err
+	}
+	f := footerOf(footer.Record, tx.Change())
 	for _, r := range records {
-		if reason := l.fence(Claim{r.Stream, r.Epoch}); reason != "" {
-			return nil, sdk.Errorf(sdk.KindFenced, "", "%s", reason)
-		}
 		if !r.Epoch.IsZero() {
 			f.Epochs = append(f.Epochs, footer.Epoch{Stream: r.Stream, Epoch: r.Epoch})
-		}
-		set, floor := l.st.peek(r.Stream).set.Clone(), l.st.peek(r.Stream).rawFloor()
-		for _, h := range r.Held {
-			h.From = max(h.From, floor)
-			for _, i := range set.Missing(h) {
-				f.Spans = append(f.Spans, footer.Span{Stream: r.Stream, Interval: i})
-				set.AddHeld(i)
-			}
-		}
-		for _, v := range r.Void {
-			for _, i := range set.Holes(v.Interval) {
-				v := coverage.Void{Interval: i, Reason: v.Reason}
-				f.Voids = append(f.Voids, footer.Void{Stream: r.Stream, Void: v})
-				set.AddVoid(v)
-			}
 		}
 	}
 	return f, nil
@@ -127,16 +89,10 @@ func (l *Log) recordFooter(records []sdk.CoverageRecord) (*footer.Footer, error)
 
 // fence says why a claim does not hold; empty: it does.
 func (l *Log) fence(c Claim) string {
-	p := l.st.peek(c.Stream)
-	switch {
-	case p.epoch == c.Epoch:
-		return ""
-	case c.Epoch.IsZero():
-		return fmt.Sprintf("%s was acquired by %q (epoch %d) and the write has no epoch", c.Stream, p.owner, p.epoch.Number)
-	case p.epoch.IsZero():
-		return fmt.Sprintf("the write has epoch %d of %s, which this directory never issued", c.Epoch.Number, c.Stream)
+	if err := l.st.peek(c.Stream).Fence(c.Epoch); err != nil {
+		return err.Error()
 	}
-	return fmt.Sprintf("%s was acquired by %q (epoch %d); the write has epoch %d", c.Stream, p.owner, p.epoch.Number, c.Epoch.Number)
+	return ""
 }
 
 // Check says whether epochs that are given are the current ones.
@@ -156,7 +112,7 @@ func (l *Log) Check(ctx context.Context, claims []Claim) error {
 func (l *Log) Streams(ctx context.Context) ([]sdk.Stream, error) {
 	var out []sdk.Stream
 	err := l.log.Current(ctx, func() error {
-		out = sortedStreams(l.st.streams)
+		out = l.st.begin().Streams()
 		return nil
 	})
 	return out, linklog.OpError("list streams of "+l.Path(), err)
@@ -167,19 +123,9 @@ func (l *Log) RawFloors(ctx context.Context, streams []sdk.Stream) ([]int64, err
 	var out []int64
 	err := l.log.Current(ctx, func() error {
 		for _, s := range streams {
-			out = append(out, l.st.peek(s).rawFloor())
+			out = append(out, l.st.peek(s).Floor)
 		}
 		return nil
 	})
 	return out, linklog.OpError("read raw floors of "+l.Path(), err)
-}
-
-// rawFloor is where the last pruned void ends.
-func (p *stream) rawFloor() (floor int64) {
-	for _, v := range p.set.Voids() {
-		if v.Reason == coverage.Pruned {
-			floor = v.Next
-		}
-	}
-	return floor
 }

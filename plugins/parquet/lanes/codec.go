@@ -105,22 +105,22 @@ func pairs(is []coverage.Interval) [][2]int64 {
 // encode writes an entry.
 func encode(w io.Writer, e *entry) error {
 	d := &dictionary{index: map[sdk.Stream]int{}, list: []streamJSON{}}
-	j := entryJSON{ID: hex.EncodeToString(e.id[:]), Kind: kindChange, NextID: e.nextID,
-		Lanes: []partJSON{}, Windows: []windowJSON{}, Gone: append([]uint64{}, e.gone...)}
+	j := entryJSON{ID: hex.EncodeToString(e.id[:]), Kind: kindChange, NextID: e.NextID,
+		Lanes: []partJSON{}, Windows: []windowJSON{}, Gone: append([]uint64{}, e.Gone...)}
 	if e.checkpoint {
 		j.Kind = kindCheckpoint
 	}
 	if e.final {
 		j.Kind = kindFinal
 	}
-	for _, p := range e.parts {
-		pj := partJSON{Lane: p.lane, Stream: d.of(p.stream), Lost: pairs(p.lost), Held: pairs(p.held), Aside: pairs(p.aside), Floor: p.floor}
-		for _, v := range p.void {
+	for _, p := range e.Deltas {
+		pj := partJSON{Lane: p.Lane, Stream: d.of(p.Stream), Lost: pairs(p.Lost), Held: pairs(p.Held), Aside: pairs(p.SetAside), Floor: p.Floor}
+		for _, v := range p.Void {
 			pj.Void = append(pj.Void, voidJSON{v.From, v.Next, uint8(v.Reason)})
 		}
 		j.Lanes = append(j.Lanes, pj)
 	}
-	for _, w := range e.windows {
+	for _, w := range e.Windows {
 		j.Windows = append(j.Windows, windowJSON{w.ID, w.Lane, d.of(w.Stream), w.From, w.Next, w.State.String(),
 			w.RetrySetAside, w.Holder, w.Fence, w.LeaseVersion})
 	}

@@ -10,22 +10,23 @@ import (
 	"github.com/twg-io/twg/plugins/parquet/disk"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
+	"github.com/twg-io/twg/sdk/ledger"
 )
 
 // sample has something in every place.
 func sample() *entry {
-	e := newEntry(9)
+	e := newEntry(ledger.Change{NextID: 9})
 	e.checkpoint = true
-	e.parts = []partEntry{
-		{key: key{lane, streamA}, lost: []coverage.Interval{span(1, 2)}, held: []coverage.Interval{span(0, 5), span(7, 9)}, aside: []coverage.Interval{span(5, 6)},
-			void: []coverage.Void{{Interval: span(20, 30), Reason: coverage.Seek}}, floor: 12},
-		{key: key{"second", streamB}, floor: 1},
+	e.Deltas = []ledger.Delta{
+		{Key: ledger.Key{Lane: lane, Stream: streamA}, Lost: []coverage.Interval{span(1, 2)}, Held: []coverage.Interval{span(0, 5), span(7, 9)}, SetAside: []coverage.Interval{span(5, 6)},
+			Void: []coverage.Void{{Interval: span(20, 30), Reason: coverage.Seek}}, Floor: 12},
+		{Key: ledger.Key{Lane: "second", Stream: streamB}, Floor: 1},
 	}
-	e.windows = []sdk.RecoveryWindow{
-		{ID: 3, Lane: lane, Window: sdk.Window{Stream: streamB, From: 4, Next: 8}, State: sdk.WindowClaimed, RetrySetAside: true, Holder: "h \"1\"", Fence: 2, LeaseVersion: 5, Lease: sdk.NoClock},
-		{ID: 8, Lane: lane, Window: sdk.Window{Stream: streamA, From: 0, Next: sdk.MaxPosition}, State: sdk.WindowUnrecoverable, Lease: sdk.NoClock},
+	e.Windows = []ledger.Window{
+		{RecoveryWindow: sdk.RecoveryWindow{ID: 3, Lane: lane, Window: sdk.Window{Stream: streamB, From: 4, Next: 8}, State: sdk.WindowClaimed, RetrySetAside: true, Holder: "h \"1\"", Fence: 2, LeaseVersion: 5}},
+		{RecoveryWindow: sdk.RecoveryWindow{ID: 8, Lane: lane, Window: sdk.Window{Stream: streamA, From: 0, Next: sdk.MaxPosition}, State: sdk.WindowUnrecoverable}},
 	}
-	e.gone = []uint64{1, 2}
+	e.Gone = []uint64{1, 2}
 	return e
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/twg-io/twg/plugins/parquet/disk"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
+	"github.com/twg-io/twg/sdk/ledger"
 )
 
 func hold(t *testing.T, s *Store, from, next int64) {
@@ -18,7 +19,7 @@ func hold(t *testing.T, s *Store, from, next int64) {
 // plainLog begins a log as an earlier twg does, and returns a process that has
 // continued it.
 func plainLog(t *testing.T, m *disk.Mem) *Store {
-	m.Put("_twg/000000000001.lanes", encoded(t, newEntry(1)))
+	m.Put("_twg/000000000001.lanes", encoded(t, newEntry(ledger.Change{NextID: 1})))
 	s, _ := process(m)
 	hold(t, s, 0, 5)
 	plan(t, s, window(streamA, 20, 30))

@@ -6,12 +6,13 @@ import (
 
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
+	"github.com/twg-io/twg/sdk/ledger"
 )
 
 // entry checks what encode can have written, and nothing else.
 func (j *entryJSON) entry() (*entry, error) {
 	final := j.Kind == kindFinal
-	e := &entry{checkpoint: j.Kind == kindCheckpoint || final, final: final, nextID: j.NextID, gone: j.Gone}
+	e := &entry{checkpoint: j.Kind == kindCheckpoint || final, final: final, Change: ledger.Change{NextID: j.NextID, Gone: j.Gone}}
 	if !e.checkpoint && j.Kind != kindChange {
 		return nil, fmt.Errorf("kind %q is not known", j.Kind)
 	}
@@ -25,14 +26,14 @@ func (j *entryJSON) entry() (*entry, error) {
 		if err != nil {
 			return nil, fmt.Errorf("entry %d of lanes: %w", i, err)
 		}
-		e.parts = append(e.parts, p)
+		e.Deltas = append(e.Deltas, p)
 	}
 	for i := range j.Windows {
 		w, err := j.window(&j.Windows[i])
 		if err != nil {
 			return nil, fmt.Errorf("entry %d of windows: %w", i, err)
 		}
-		e.windows = append(e.windows, w)
+		e.Windows = append(e.Windows, ledger.Window{RecoveryWindow: w})
 	}
 	return e, nil
 }
@@ -63,24 +64,24 @@ func intervals(ps [][2]int64) (out []coverage.Interval, err error) {
 	return out, nil
 }
 
-func (j *entryJSON) part(p *partJSON) (out partEntry, err error) {
-	out.lane, out.floor = p.Lane, p.Floor
-	if err := checkLane(p.Lane); err != nil {
+func (j *entryJSON) part(p *partJSON) (out ledger.Delta, err error) {
+	out.Lane, out.Floor = p.Lane, p.Floor
+	if err := ledger.CheckLane(p.Lane); err != nil {
 		return out, err
 	}
 	if p.Floor < 0 || p.Floor > sdk.MaxPosition {
 		return out, fmt.Errorf("live floor %d", p.Floor)
 	}
-	if out.stream, err = j.stream(p.Stream); err != nil {
+	if out.Stream, err = j.stream(p.Stream); err != nil {
 		return out, err
 	}
-	if out.lost, err = intervals(p.Lost); err != nil {
+	if out.Lost, err = intervals(p.Lost); err != nil {
 		return out, err
 	}
-	if out.held, err = intervals(p.Held); err != nil {
+	if out.Held, err = intervals(p.Held); err != nil {
 		return out, err
 	}
-	if out.aside, err = intervals(p.Aside); err != nil {
+	if out.SetAside, err = intervals(p.Aside); err != nil {
 		return out, err
 	}
 	for _, v := range p.Void {
@@ -88,15 +89,15 @@ func (j *entryJSON) part(p *partJSON) (out partEntry, err error) {
 		if err != nil {
 			return out, err
 		}
-		out.void = append(out.void, coverage.Void{Interval: i, Reason: coverage.Reason(v.Reason)})
+		out.Void = append(out.Void, coverage.Void{Interval: i, Reason: coverage.Reason(v.Reason)})
 	}
 	return out, nil
 }
 
 func (j *entryJSON) window(w *windowJSON) (out sdk.RecoveryWindow, err error) {
 	out = sdk.RecoveryWindow{ID: w.ID, Lane: w.Lane, RetrySetAside: w.Retry, Holder: w.Holder,
-		Fence: w.Fence, LeaseVersion: w.Version, Lease: sdk.NoClock}
-	if err := checkLane(w.Lane); err != nil {
+		Fence: w.Fence, LeaseVersion: w.Version}
+	if err := ledger.CheckLane(w.Lane); err != nil {
 		return out, err
 	}
 	if out.Stream, err = j.stream(w.Stream); err != nil {

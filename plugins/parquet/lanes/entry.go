@@ -4,42 +4,23 @@ import (
 	"crypto/rand"
 	"math/big"
 
-	"github.com/twg-io/twg/sdk"
-	"github.com/twg-io/twg/sdk/coverage"
+	"github.com/twg-io/twg/sdk/ledger"
 )
 
 // entry is one commit: what it adds to the state, or, as a checkpoint, all of
 // it.
 type entry struct {
+	ledger.Change
 	id         [16]byte
 	checkpoint bool
-	final      bool   // a checkpoint that ends a plain log: see Convert
-	nextID     uint64 // every window has a lower id
-	parts      []partEntry
-	windows    []sdk.RecoveryWindow // new or changed, each as a whole
-	gone       []uint64             // windows that are over
+	final      bool // a checkpoint that ends a plain log: see Convert
 }
 
-// partEntry adds to one lane's part in one stream.
-type partEntry struct {
-	key
-	lost        []coverage.Interval // taken off before held is added
-	held, aside []coverage.Interval
-	void        []coverage.Void
-	floor       int64
-}
-
-func (p *partEntry) empty() bool {
-	return len(p.lost)+len(p.held)+len(p.aside)+len(p.void) == 0 && p.floor == 0
-}
-
-func newEntry(nextID uint64) *entry {
-	e := &entry{nextID: nextID}
+func newEntry(c ledger.Change) *entry {
+	e := &entry{Change: c}
 	rand.Read(e.id[:])
 	return e
 }
-
-func (e *entry) empty() bool { return len(e.parts)+len(e.windows)+len(e.gone) == 0 }
 
 // firstID is where a new log begins to number windows. It is random, so that
 // an id that somebody remembers from a log that was removed is none of this

@@ -15,6 +15,7 @@ import (
 	"github.com/twg-io/twg/plugins/parquet/linklog"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
+	"github.com/twg-io/twg/sdk/ledger"
 )
 
 // The model: processes that record, plan, claim, renew and complete, die at
@@ -24,6 +25,15 @@ import (
 const modelPositions = 16
 
 var modelStreams = []sdk.Stream{streamA, streamB}
+
+type key struct {
+	lane   string
+	stream sdk.Stream
+}
+
+func (k key) in(st *state) *ledger.Account {
+	return st.Account(ledger.Key{Lane: k.lane, Stream: k.stream})
+}
 
 type cell struct {
 	k key
@@ -235,8 +245,8 @@ func anyOf(t *rapid.T, ws map[lease]sdk.RecoveryWindow) (sdk.RecoveryWindow, boo
 
 // fencing: INV6. A call passes if and only if its fence is the window's.
 func (w *world) fencing(t *rapid.T, before *state, x sdk.RecoveryWindow, err error) error {
-	now := before.windows[x.ID]
-	own := now != nil && now.State == sdk.WindowClaimed && now.Fence == x.Fence
+	now, found := before.Window(x.ID)
+	own := found && now.State == sdk.WindowClaimed && now.Fence == x.Fence
 	if w.fuse != 0 && own == (sdk.KindOf(err) == sdk.KindFenced) {
 		t.Fatalf("INV6: window %d is %+v, and a call with fence %d gives %v", x.ID, now, x.Fence, err)
 	}
@@ -251,7 +261,7 @@ func (w *world) complete(t *rapid.T, p *proc) error {
 	k := key{x.Lane, x.Stream}
 	c := sdk.WindowCompletion{ID: x.ID, Fence: x.Fence}
 	before, _ := w.dumb()
-	for _, h := range before.part(k).set.HeldWithin(span(x.From, x.Next)) {
+	for _, h := range k.in(before).Set.HeldWithin(span(x.From, x.Next)) {
 		if rapid.Bool().Draw(t, "done") {
 			c.Done = append(c.Done, h)
 		}
@@ -309,20 +319,21 @@ func (w *world) check(t *rapid.T) {
 		t.Fatal(err)
 	}
 	for c := range w.held {
-		if len(st.part(c.k).set.Missing(span(c.p, c.p+1))) > 0 {
+		if len(c.k.in(st).Set.Missing(span(c.p, c.p+1))) > 0 {
 			t.Fatalf("INV8: %v was told to be held, and is not", c)
 		}
 	}
-	for k, p := range st.parts {
-		for _, i := range p.set.Held() {
+	for _, p := range st.Snapshot().Deltas {
+		k := key{p.Lane, p.Stream}
+		for _, i := range p.Held {
 			for at := i.From; at < i.Next; at++ {
 				if !w.tried[cell{k, at}] {
 					t.Fatalf("%d of %v is held and was never recorded", at, k)
 				}
 			}
 		}
-		if f := w.floors[k]; p.floor < f[0] || p.floor > f[1] {
-			t.Fatalf("live floor of %v is %d, told %d and asked for %d", k, p.floor, f[0], f[1])
+		if f := w.floors[k]; p.Floor < f[0] || p.Floor > f[1] {
+			t.Fatalf("live floor of %v is %d, told %d and asked for %d", k, p.Floor, f[0], f[1])
 		}
 	}
 	w.checkWindows(t, st)
@@ -330,7 +341,7 @@ func (w *world) check(t *rapid.T) {
 
 func (w *world) checkWindows(t *rapid.T, st *state) {
 	taken := map[key]*coverage.Set{}
-	for _, x := range st.windows {
+	for _, x := range st.Snapshot().Windows {
 		k := key{x.Lane, x.Stream}
 		if taken[k] == nil {
 			taken[k] = &coverage.Set{}
@@ -341,12 +352,12 @@ func (w *world) checkWindows(t *rapid.T, st *state) {
 		taken[k].AddHeld(span(x.From, x.Next))
 	}
 	for id := range w.planned {
-		if st.windows[id] == nil {
+		if _, found := st.Window(id); !found {
 			t.Fatalf("window %d was planned, nobody ended it, and it is gone", id)
 		}
 	}
 	for l := range w.leases {
-		if x := st.windows[l.id]; x != nil && x.Fence < l.fence {
+		if x, found := st.Window(l.id); found && x.Fence < l.fence {
 			t.Fatalf("window %d was claimed with fence %d and has %d", l.id, l.fence, x.Fence)
 		}
 	}

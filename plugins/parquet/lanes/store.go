@@ -9,6 +9,7 @@ import (
 	"github.com/twg-io/twg/plugins/parquet/disk"
 	"github.com/twg-io/twg/plugins/parquet/linklog"
 	"github.com/twg-io/twg/sdk"
+	"github.com/twg-io/twg/sdk/ledger"
 )
 
 // Store is the log as the sink uses it: opened when it is first needed, and
@@ -77,7 +78,7 @@ func (s *Store) read(ctx context.Context, op string, f func(*state)) error {
 
 // change commits what f adds to the newest state. f may be called again, and
 // then has to begin anew.
-func (s *Store) change(ctx context.Context, op string, f func(*state, *entry) error) error {
+func (s *Store) change(ctx context.Context, op string, f func(*ledger.Tx) error) error {
 	return s.with(ctx, op, func() error {
 		if err := s.decide(); err != nil {
 			return err
@@ -86,14 +87,16 @@ func (s *Store) change(ctx context.Context, op string, f func(*state, *entry) er
 			if s.st.final {
 				return nil, nil, errConverted
 			}
-			e := newEntry(s.st.nextID)
-			if err := f(s.st, e); err != nil {
+			tx := s.st.begin()
+			if err := f(tx); err != nil {
 				return nil, nil, err
 			}
-			if e.empty() {
+			c := tx.Change()
+			if c.Empty() {
 				return nil, nil, linklog.ErrNothing
 			}
-			return s.log.Plain(e)
+			c.NextID = max(c.NextID, s.st.NextID()) // every commit states it
+			return s.log.Plain(newEntry(c))
 		})
 		if err == nil {
 			_ = s.log.Tidy(ctx) // what it could not remove, the next one will
