@@ -28,6 +28,13 @@ var rules = []rule{
 		},
 	},
 	{
+		"the kit for sinks costs its users no dependency: it imports the standard library and the sdk's core",
+		below("sdk/sinkkit"),
+		func(_, imp string) bool {
+			return !standard(imp) && !oneOf("./sdk", "./sdk/frame", "./sdk/coverage")(imp)
+		},
+	},
+	{
 		"an SDK that drags in the host makes every plugin as large as the host; the acceptance suite is for tests and starts processes as the host does",
 		func(pkg string) bool { return below("sdk")(pkg) && !below("sdk/plugintest")(pkg) },
 		func(_, imp string) bool { return below("./host", "./plugins", "./cmd")(imp) },

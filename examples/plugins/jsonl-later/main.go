@@ -11,11 +11,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"sync"
 
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/frame"
 	"github.com/twg-io/twg/sdk/serve"
+	"github.com/twg-io/twg/sdk/sinkkit"
 )
 
 func main() { serve.Main(&later{}) }
@@ -47,76 +47,36 @@ func (l *later) Configure(set sdk.Settings) (sdk.Capabilities, sdk.Diagnostics) 
 }
 
 func (l *later) Open(_ context.Context, ses sdk.Session) (sdk.Writer, error) {
-	return &writer{path: l.Path, ses: ses}, nil
+	return sinkkit.Deferred(ses, &buffer{path: l.Path}), nil
 }
 
-// writer is a session. What it has gathered and not flushed dies with it.
-type writer struct {
-	path string
-	ses  sdk.Session
-
-	mu    sync.Mutex
+// buffer is a session's sinkkit.Buffer. What it has not synced dies with it.
+type buffer struct {
+	path  string
 	lines bytes.Buffer
-	taken uint64 // the newest batch that is in lines, or was
-	asked uint64 // flush once this one is there
 }
 
-// Write answers as soon as the rows are in memory.
-func (w *writer) Write(_ context.Context, b *sdk.Batch) error {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	for _, r := range b.RowRanges() {
-		for i := r.From; i < r.To; i++ {
-			stream := b.Frame.Stream(b.Frame.StreamIndex(i))
-			l := line{ID: fmt.Sprintf("%x", b.ID(i)), Topic: stream.Topic, Partition: stream.Partition}
-			b.Frame.Record(i, &l.Record)
-			if err := json.NewEncoder(&w.lines).Encode(l); err != nil {
-				return err
-			}
+func (w *buffer) Add(_ context.Context, b *sdk.Batch) (full bool, err error) {
+	for i := range sinkkit.Rows(b.RowRanges()) {
+		stream := b.Frame.Stream(b.Frame.StreamIndex(i))
+		l := line{ID: fmt.Sprintf("%x", b.ID(i)), Topic: stream.Topic, Partition: stream.Partition}
+		b.Frame.Record(i, &l.Record)
+		if err := json.NewEncoder(&w.lines).Encode(l); err != nil {
+			return false, err
 		}
 	}
-	w.taken = b.Seq
-	w.ses.Report(sdk.AllOutcome(w.ses.ID, b, sdk.Written, ""))
-	if w.taken >= w.asked && w.asked > 0 || w.lines.Len() > maxLines {
-		return w.flush()
-	}
-	return nil
+	return w.lines.Len() > maxLines, nil
 }
 
-// Flush can come before its batches; then Write does it.
-func (w *writer) Flush(_ context.Context, seq uint64) error {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.asked = max(w.asked, seq)
-	if w.taken < seq {
+func (w *buffer) Sync(context.Context) error {
+	if w.lines.Len() == 0 {
 		return nil
 	}
-	return w.flush()
-}
-
-// flush makes durable what was gathered and tells the host. w.mu is held.
-func (w *writer) flush() error {
-	if w.asked <= w.taken {
-		w.asked = 0
+	if err := appendDurably(w.path, w.lines.Bytes()); err != nil {
+		return sdk.Errorf(sdk.KindRetryable, "append to "+w.path, "%w", err)
 	}
-	if w.lines.Len() > 0 {
-		if err := appendDurably(w.path, w.lines.Bytes()); err != nil {
-			return sdk.Errorf(sdk.KindRetryable, "append to "+w.path, "%w", err)
-		}
-		w.lines.Reset()
-	}
-	w.ses.Flushed(w.taken)
+	w.lines.Reset()
 	return nil
-}
-
-// Close flushes, or, if it is an abort, lets go.
-func (w *writer) Close(ctx context.Context) error {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if ctx.Err() != nil || w.taken == 0 {
-		return nil
-	}
-	return w.flush()
 }
 
 // appendDurably appends whole lines in one write, so that two processes may

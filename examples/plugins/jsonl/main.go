@@ -11,6 +11,7 @@ import (
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/frame"
 	"github.com/twg-io/twg/sdk/serve"
+	"github.com/twg-io/twg/sdk/sinkkit"
 )
 
 func main() {
@@ -53,14 +54,12 @@ func (s *jsonl) Configure(set sdk.Settings) (sdk.Capabilities, sdk.Diagnostics) 
 // write makes a whole batch durable before it returns the receipt.
 func (s *jsonl) write(_ context.Context, b *sdk.Batch) (sdk.Receipt, error) {
 	var lines bytes.Buffer
-	for _, r := range b.RowRanges() {
-		for i := r.From; i < r.To; i++ {
-			stream := b.Frame.Stream(b.Frame.StreamIndex(i))
-			l := line{ID: fmt.Sprintf("%x", b.ID(i)), Topic: stream.Topic, Partition: stream.Partition}
-			b.Frame.Record(i, &l.Record)
-			if err := json.NewEncoder(&lines).Encode(l); err != nil {
-				return sdk.Receipt{}, err
-			}
+	for i := range sinkkit.Rows(b.RowRanges()) {
+		stream := b.Frame.Stream(b.Frame.StreamIndex(i))
+		l := line{ID: fmt.Sprintf("%x", b.ID(i)), Topic: stream.Topic, Partition: stream.Partition}
+		b.Frame.Record(i, &l.Record)
+		if err := json.NewEncoder(&lines).Encode(l); err != nil {
+			return sdk.Receipt{}, err
 		}
 	}
 	if err := s.file.append(s.Path, lines.Bytes()); err != nil {

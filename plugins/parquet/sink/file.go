@@ -2,21 +2,19 @@ package sink
 
 import (
 	"slices"
-	"time"
 
 	"github.com/twg-io/twg/plugins/parquet/dirlog"
 	"github.com/twg-io/twg/plugins/parquet/footer"
 	"github.com/twg-io/twg/plugins/parquet/rawfile"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
+	"github.com/twg-io/twg/sdk/sinkkit"
 )
 
 // file is a file that is not committed yet, and the batches that wait for it.
 // A batch whose rows are all held already waits for it too: files are
 // committed in order, so then everything before it is durable.
 type file struct {
-	due     time.Time       // when it is sealed, if nothing happens before
-	old     time.Time       // when it is sealed at the latest
 	temp    *dirlog.Temp    // nil: no row yet
 	raw     *rawfile.Writer // nil: no row yet
 	batches []batch
@@ -59,13 +57,21 @@ func (f *file) add(b *sdk.Batch, missing [][]coverage.Interval) {
 	}
 }
 
+// size counts the rows, and their bytes before compression.
+func (f *file) size() (rows, bytes int64) {
+	if f.raw == nil {
+		return 0, 0
+	}
+	return f.raw.Rows(), f.raw.Bytes()
+}
+
 // subtract returns the parts of is that f does not add.
 func (f *file) subtract(s sdk.Stream, is []coverage.Interval) []coverage.Interval {
 	set := f.held[s]
 	if set == nil {
 		return is
 	}
-	return outside(is, set)
+	return sinkkit.Missing(set, is)
 }
 
 // footer is the commit that f is to become.

@@ -1,39 +1,34 @@
 package sink
 
 import (
+	"github.com/twg-io/twg/plugins/parquet/footer"
 	"github.com/twg-io/twg/plugins/parquet/rawfile"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
+	"github.com/twg-io/twg/sdk/sinkkit"
 )
 
 // add writes b's missing rows to the open file.
 func (w *writer) add(b *sdk.Batch) error {
-	if err := check(b); err != nil {
+	parts, err := sinkkit.Split(w.Session(), b, sinkkit.EpochFitsRole, checkName)
+	if err != nil {
 		return err
 	}
-	missing := make([][]coverage.Interval, len(b.Spans))
-	for i, s := range b.Spans {
-		missing[i] = w.missing(s)
-	}
-	if b.Rows != nil {
-		if err := leaveOut(b, missing); err != nil {
+	held := make([][]coverage.Interval, len(parts))
+	for i, p := range parts {
+		var rows []sdk.RowRange
+		if rows, held[i], err = p.Take(w.missing(p.Span)); err != nil {
+			return err
+		}
+		if err := w.addRows(p, rows); err != nil {
 			return err
 		}
 	}
-	for _, r := range b.RowRanges() {
-		rs, err := runs(b, r.From, r.To)
-		if err != nil {
-			return err
-		}
-		for _, r := range rs {
-			if err := w.addRun(b, r, missing[r.span]); err != nil {
-				return err
-			}
-		}
-	}
-	w.open.add(b, missing)
+	w.open.add(b, held)
 	return nil
 }
+
+func checkName(p *sinkkit.Part) error { return footer.CheckStream(p.Span.Stream) }
 
 // missing returns the parts of s that neither the log nor a file on its way
 // holds. The log comes first: a file gets into the log before it leaves.
@@ -47,16 +42,12 @@ func (w *writer) missing(s sdk.Span) []coverage.Interval {
 	return out
 }
 
-func (w *writer) addRun(b *sdk.Batch, r run, missing []coverage.Interval) error {
-	for _, m := range missing {
-		from, to := r.within(b, m)
-		if from == to {
-			continue
-		}
+func (w *writer) addRows(p *sinkkit.Part, rows []sdk.RowRange) error {
+	for _, r := range rows {
 		if err := w.ensure(w.open); err != nil {
 			return err
 		}
-		if err := w.open.raw.Append(b.Frame, b.IDs, b.Spans[r.span].Stream, from, to); err != nil {
+		if err := w.open.raw.Append(p.Batch.Frame, p.Batch.IDs, p.Span.Stream, r.From, r.To); err != nil {
 			return err
 		}
 	}

@@ -1,36 +1,6 @@
 package sink
 
-import (
-	"context"
-	"time"
-)
-
-// flushGrace is how long a Flush waits for the next batch of those that it has
-// overtaken, so that one file comes of them and not many.
-const flushGrace = 50 * time.Millisecond
-
-// keepFlush seals the open file if a Flush is about it and last, the newest
-// batch, completes it.
-func (w *writer) keepFlush(last uint64) {
-	switch {
-	case w.open.batches[0].seq > w.flushed:
-	case last >= w.flushed:
-		w.detach()
-	default:
-		w.dueIn(min(flushGrace, time.Until(w.open.old)))
-	}
-}
-
-// dueIn makes the sealer take the open file after d.
-func (w *writer) dueIn(d time.Duration) {
-	w.open.due = time.Now().Add(d)
-	w.age.Reset(d)
-}
-
-func (w *writer) full() bool {
-	r := w.open.raw
-	return r != nil && (r.Rows() >= int64(w.set.MaxFileRows) || r.Bytes() >= int64(w.set.MaxFileBytes))
-}
+import "context"
 
 // detach hands the open file to the sealer.
 func (w *writer) detach() {
@@ -38,7 +8,7 @@ func (w *writer) detach() {
 		return
 	}
 	w.queue, w.open = append(w.queue, w.open), nil
-	w.age.Stop()
+	w.timer.Reset()
 	w.nudge()
 }
 
@@ -53,9 +23,38 @@ func (w *writer) nudge() {
 func (w *writer) Flush(_ context.Context, seq uint64) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.flushed = max(w.flushed, seq)
-	if w.open != nil {
-		w.keepFlush(w.open.batches[len(w.open.batches)-1].seq)
+	if w.timer.Flush(seq) {
+		w.detach()
 	}
-	return w.err
+	return w.Err()
+}
+
+// Close implements sdk.Writer.
+func (w *writer) Close(ctx context.Context) error {
+	w.mu.Lock()
+	w.closing = true
+	w.detach()
+	w.nudge()
+	w.mu.Unlock()
+	return w.Finish(ctx)
+}
+
+// release is the end of a session that failed or was aborted.
+func (w *writer) release() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.drop()
+}
+
+// drop gives up the files that the sealer has not taken.
+func (w *writer) drop() []*file {
+	w.detach()
+	files := w.queue
+	w.queue = nil
+	for _, f := range files {
+		f.discard()
+	}
+	close(w.moved)
+	w.moved = make(chan struct{})
+	return files
 }

@@ -62,7 +62,7 @@ func openSession(t testing.TB, s *Sink, g sdk.Granularity) *session {
 		t.Fatal(err)
 	}
 	ses.Writer = w
-	t.Cleanup(w.(*writer).abort)
+	t.Cleanup(w.(*writer).Abort)
 	return ses
 }
 

@@ -143,8 +143,8 @@ func (m *model) coverage(t *rapid.T, i int) {
 func (m *model) kill(i int) {
 	if p := m.procs[i]; p != nil {
 		p.dir.Kill()
-		p.ses.Writer.(*writer).abort()
-		<-p.ses.Writer.(*writer).done
+		p.ses.Writer.(*writer).Abort()
+		<-p.ses.Writer.(*writer).Done()
 		m.procs[i] = nil
 		for s, owner := range m.owner {
 			if owner == i {

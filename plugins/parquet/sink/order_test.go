@@ -77,7 +77,7 @@ func TestNoReceiptAfterWriteFailed(t *testing.T) {
 		t.Fatal("a batch without ids was taken")
 	}
 	close(dir.release)
-	<-ses.Writer.(*writer).done
+	<-ses.Writer.(*writer).Done()
 	ses.mu.Lock()
 	defer ses.mu.Unlock()
 	if len(ses.receipts) != 0 || ses.failed != nil {

@@ -2,7 +2,6 @@ package sink
 
 import (
 	"context"
-	"time"
 
 	"github.com/twg-io/twg/internal/faultpoint"
 	"github.com/twg-io/twg/plugins/parquet/dirlog"
@@ -10,23 +9,25 @@ import (
 )
 
 // seal is the sealer: it makes commits of full files until the session ends.
-func (w *writer) seal(ctx context.Context) {
-	defer close(w.done)
+func (w *writer) seal(ctx context.Context) error {
 	for {
 		select {
 		case <-ctx.Done():
-			return
+			return nil
 		case <-w.wake:
-		case <-w.age.C:
+		case <-w.timer.C:
 			w.detachDue()
 		}
 		for f := w.take(); f != nil; f = w.take() {
 			rb, err := w.commit(ctx, f)
 			f.discard()
-			w.settle(f, rb, w.judge(err))
+			if err := w.judge(err); err != nil {
+				return err
+			}
+			w.settle(f, rb)
 		}
 		if w.finished() {
-			return
+			return nil
 		}
 	}
 }
@@ -35,21 +36,16 @@ func (w *writer) seal(ctx context.Context) {
 func (w *writer) detachDue() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.open == nil {
-		return
+	if w.timer.Due() {
+		w.detach()
 	}
-	if left := time.Until(w.open.due); left > 0 {
-		w.age.Reset(left)
-		return
-	}
-	w.detach()
 }
 
 // take takes the next full file and makes room for another.
 func (w *writer) take() *file {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if len(w.queue) == 0 {
+	if len(w.queue) == 0 || w.Over() {
 		return nil
 	}
 	w.sealing = w.queue[0]
@@ -62,7 +58,7 @@ func (w *writer) take() *file {
 func (w *writer) finished() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.err != nil || w.closing && len(w.queue) == 0
+	return w.closing && len(w.queue) == 0
 }
 
 // commit completes f and appends it to the log.
@@ -92,23 +88,17 @@ func (w *writer) ensureSealing(f *file) error {
 
 // settle answers f's batches. If f was rolled back, what came after it is
 // too: it may have left out rows that f was to hold.
-func (w *writer) settle(f *file, rb *dirlog.Rollback, err error) {
+func (w *writer) settle(f *file, rb *dirlog.Rollback) {
 	w.mu.Lock()
 	w.sealing = nil
 	var after []*file
 	switch {
-	case err != nil:
-		w.end(err)
 	case rb != nil:
 		after = w.drop()
 	case f.raw != nil && len(w.free) < 2:
 		w.free = append(w.free, f.raw) // its encoder is sound
 	}
 	w.mu.Unlock()
-	if err != nil {
-		w.fail(err)
-		return
-	}
 	faultpoint.Hit("receipt")
 	for _, b := range f.batches {
 		w.report(b, rb)
@@ -122,7 +112,7 @@ func (w *writer) settle(f *file, rb *dirlog.Rollback, err error) {
 
 // report answers a batch.
 func (w *writer) report(b batch, rb *dirlog.Rollback) {
-	r := sdk.Receipt{Session: w.ses.ID, Seq: b.seq, Outcomes: make([]sdk.Outcome, len(b.spans))}
+	outcomes := make([]sdk.Outcome, len(b.spans))
 	for i, s := range b.spans {
 		o := sdk.Outcome{Stream: s.Stream, Run: s.Run, From: s.From, Next: s.Next, Kind: sdk.Durable}
 		if rb != nil {
@@ -131,27 +121,7 @@ func (w *writer) report(b batch, rb *dirlog.Rollback) {
 				o.Kind, o.Reason = sdk.Fenced, reason
 			}
 		}
-		r.Outcomes[i] = o
+		outcomes[i] = o
 	}
-	w.reporting.Lock()
-	defer w.reporting.Unlock()
-	if !w.silent {
-		w.ses.Report(r)
-	}
-}
-
-// fail ends the session at the host.
-func (w *writer) fail(err error) {
-	w.reporting.Lock()
-	defer w.reporting.Unlock()
-	if !w.silent {
-		w.silent = true
-		w.ses.Fail(err)
-	}
-}
-
-func (w *writer) silence() {
-	w.reporting.Lock()
-	defer w.reporting.Unlock()
-	w.silent = true
+	w.Report(b.seq, outcomes)
 }

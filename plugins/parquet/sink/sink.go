@@ -6,7 +6,6 @@ package sink
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"sync"
 
@@ -16,19 +15,20 @@ import (
 	"github.com/twg-io/twg/plugins/parquet/repair"
 	"github.com/twg-io/twg/plugins/parquet/trouble"
 	"github.com/twg-io/twg/sdk"
+	"github.com/twg-io/twg/sdk/sinkkit"
 )
 
-// Sink implements sdk.Sink, sdk.Replayer and sdk.RecoveryStore.
+// Sink implements sdk.Sink, sdk.Replayer, sdk.Inventory and sdk.RecoveryStore.
 type Sink struct {
-	dial    func(path string, create bool) (disk.Dir, error)
-	warned  sync.Once // of old files
-	trouble trouble.Watch
+	dial     func(path string, create bool) (disk.Dir, error)
+	warned   sync.Once // of old files
+	trouble  trouble.Watch
+	sessions sinkkit.Sessions[*writer]
 
-	mu     sync.Mutex // held while a log is opened
-	set    *Settings
-	log    *dirlog.Log
-	lanes  *lanes.Store
-	writer *writer // the newest session's
+	mu    sync.Mutex // held while a log is opened
+	set   *Settings
+	log   *dirlog.Log
+	lanes *lanes.Store
 }
 
 // New returns the sink of a local directory.
@@ -97,50 +97,27 @@ func warnOfOldFiles(ctx context.Context, l *dirlog.Log) {
 // Open implements sdk.Sink. It waits until the previous session's work has
 // been committed or aborted.
 func (s *Sink) Open(ctx context.Context, ses sdk.Session) (sdk.Writer, error) {
-	if err := s.endSession(ctx); err != nil {
-		return nil, err
-	}
-	l, set, err := s.open(ctx)
-	if err != nil {
-		return nil, err
-	}
-	s.warned.Do(func() { warnOfOldFiles(ctx, l) })
-	w, err := newWriter(l, set, ses, func(err error) error { return s.judge(set, writing, err) })
-	if err != nil {
-		return nil, err
-	}
-	s.mu.Lock()
-	s.writer = w
-	s.mu.Unlock()
-	return w, nil
+	return s.sessions.Open(ctx, func() (*writer, error) {
+		s.distrustLog()
+		l, set, err := s.open(ctx)
+		if err != nil {
+			return nil, err
+		}
+		s.warned.Do(func() { warnOfOldFiles(ctx, l) })
+		return newWriter(l, set, ses, func(err error) error { return s.judge(set, writing, err) })
+	})
 }
 
-func (s *Sink) endSession(ctx context.Context) error {
-	s.mu.Lock()
-	w := s.writer
-	s.mu.Unlock()
-	if w == nil {
-		return nil
-	}
-	w.abort()
-	select {
-	case <-w.done:
-		s.distrustLogOf(w)
-		return nil
-	case <-ctx.Done():
-		return fmt.Errorf("end session %d: %w", w.ses.ID, ctx.Err())
-	}
-}
-
-// distrustLogOf has the log opened again after a session that failed: the
+// distrustLog has the log opened again after a session that failed: the
 // directory may have been removed or mounted anew.
-func (s *Sink) distrustLogOf(w *writer) {
-	w.mu.Lock()
-	failed := !errors.Is(w.err, errAborted)
-	w.mu.Unlock()
+func (s *Sink) distrustLog() {
+	w, ok := s.sessions.Newest()
+	if !ok || w.Err() == nil || errors.Is(w.Err(), sinkkit.ErrAborted) {
+		return
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if failed && s.log == w.log {
+	if s.log == w.log {
 		s.log = nil
 	}
 }

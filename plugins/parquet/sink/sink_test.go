@@ -13,6 +13,7 @@ import (
 	"github.com/twg-io/twg/plugins/parquet/rawfile"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/frame"
+	"github.com/twg-io/twg/sdk/sinkkit"
 )
 
 func TestRowsAreThereAfterFlush(t *testing.T) {
@@ -140,21 +141,21 @@ func TestOvertakenBatchesBecomeOneFile(t *testing.T) {
 		}
 		for i := range int64(20) {
 			ses.write(full(t, streamA, sdk.Epoch{}, i*10, i*10+10))
-			time.Sleep(flushGrace / 2) // of virtual time
+			time.Sleep(sinkkit.FlushGrace / 2) // of virtual time
 			ses.mu.Lock()
 			if n := len(ses.receipts); n > 0 {
 				t.Errorf("%d answers after batch %d", n, i+1)
 			}
 			ses.mu.Unlock()
 		}
-		time.Sleep(flushGrace)
+		time.Sleep(sinkkit.FlushGrace)
 		synctest.Wait()
 		ses.mu.Lock()
 		if n := len(ses.receipts); n != 20 {
 			t.Errorf("%d answers of 20 once no more comes", n)
 		}
 		ses.mu.Unlock()
-		ses.Writer.(*writer).abort()
+		ses.Writer.(*writer).Abort()
 	})
 }
 

@@ -22,10 +22,15 @@ func (s *Sink) Acquire(ctx context.Context, owner string, streams []sdk.Stream) 
 
 // Coverage implements sdk.OffsetStore.
 func (s *Sink) Coverage(ctx context.Context, lane string, streams []sdk.Stream) ([]sdk.StreamCoverage, error) {
-	if lane == sdk.LaneRaw || lane == sdk.LaneOwn { // the footers say it in either case
+	if lane == sdk.LaneRaw || lane == sdk.LaneOwn {
 		return withLog(ctx, s, reading, func(l *dirlog.Log) ([]sdk.StreamCoverage, error) { return l.Coverage(ctx, streams) })
 	}
 	return withLanes(ctx, s, readingLanes, func(st *lanes.Store) ([]sdk.StreamCoverage, error) { return st.Coverage(ctx, lane, streams) })
+}
+
+// Held implements sdk.Inventory. The footers say it, as they do where the sink gates.
+func (s *Sink) Held(ctx context.Context, streams []sdk.Stream) ([]sdk.StreamCoverage, error) {
+	return s.Coverage(ctx, sdk.LaneRaw, streams)
 }
 
 // Cursors implements sdk.OffsetStore.

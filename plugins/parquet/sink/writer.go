@@ -2,15 +2,14 @@ package sink
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"sync"
-	"time"
 
 	"github.com/twg-io/twg/internal/faultpoint"
 	"github.com/twg-io/twg/plugins/parquet/dirlog"
 	"github.com/twg-io/twg/plugins/parquet/rawfile"
 	"github.com/twg-io/twg/sdk"
+	"github.com/twg-io/twg/sdk/sinkkit"
 )
 
 // writer is a session. Write fills the open file; one goroutine, seal, makes
@@ -18,30 +17,22 @@ import (
 // time: the one that is being sealed, and either the open one or one that
 // waits.
 type writer struct {
+	*sinkkit.Shell
 	log *dirlog.Log
-	set Settings
-	ses sdk.Session
 	opt rawfile.Options
 	// judge is told how each file ended, and decides whether an error is fatal.
 	judge func(error) error
 
-	stop context.CancelFunc // ends the sealer's waits
-	wake chan struct{}      // the sealer has something to do
-	age  *time.Timer        // the open file is old
-	done chan struct{}      // the sealer has ended
+	wake chan struct{} // the sealer has something to do
 
 	mu      sync.Mutex
 	open    *file   // gets rows
 	queue   []*file // full; at most one
 	sealing *file
 	free    []*rawfile.Writer
-	moved   chan struct{} // closed, and replaced, when the queue or err changed
-	flushed uint64        // newest seq that Flush asked for
-	closing bool          // no Write any more; the sealer ends once all is sealed
-	err     error         // the session is over
-
-	reporting sync.Mutex
-	silent    bool // no Report any more
+	timer   *sinkkit.Timer // of the open file
+	moved   chan struct{}  // closed, and replaced, when files leave the queue
+	closing bool           // no Write any more; the sealer ends once all is sealed
 }
 
 func newWriter(l *dirlog.Log, set Settings, ses sdk.Session, judge func(error) error) (*writer, error) {
@@ -49,16 +40,15 @@ func newWriter(l *dirlog.Log, set Settings, ses sdk.Session, judge func(error) e
 	if err != nil {
 		return nil, err
 	}
-	ctx, stop := context.WithCancel(context.Background())
+	limits := sinkkit.Limits{Rows: int64(set.MaxFileRows), Bytes: int64(set.MaxFileBytes), Age: set.MaxFileAge}
 	w := &writer{
-		log: l, set: set, ses: ses, opt: opt, judge: judge, stop: stop,
+		log: l, opt: opt, judge: judge,
 		wake:  make(chan struct{}, 1),
-		age:   time.NewTimer(set.MaxFileAge),
-		done:  make(chan struct{}),
+		timer: sinkkit.NewTimer(ses, limits),
 		moved: make(chan struct{}),
 	}
-	w.age.Stop()
-	go w.seal(ctx)
+	w.Shell = sinkkit.NewShell(ses, w.release)
+	w.Run(w.seal)
 	return w, nil
 }
 
@@ -67,23 +57,27 @@ func (w *writer) Write(ctx context.Context, b *sdk.Batch) error {
 	if err := w.waitRoom(ctx); err != nil { // holds w.mu if there is room
 		return err
 	}
-	defer w.mu.Unlock()
-	if w.open == nil {
-		w.open = newFile()
-		w.open.old = time.Now().Add(w.set.MaxFileAge)
-		w.dueIn(w.set.MaxFileAge)
-	}
-	if err := w.add(b); err != nil {
-		err = w.judge(err)
-		w.end(err)
-		w.silence()
+	err := w.accept(b)
+	w.mu.Unlock()
+	if err != nil {
+		w.End(err)
 		return fmt.Errorf("write batch %d to %s: %w", b.Seq, w.log.Path(), err)
 	}
+	return nil
+}
+
+// accept adds b to the open file, and hands that to the sealer if it is due.
+func (w *writer) accept(b *sdk.Batch) error {
+	if w.open == nil {
+		w.open = newFile()
+	}
+	if err := w.add(b); err != nil {
+		w.drop() // before the sealer can take a file with half a batch
+		return w.judge(err)
+	}
 	faultpoint.Hit("write")
-	if w.full() || w.ses.Granularity == sdk.GranularityRecord {
+	if rows, bytes := w.open.size(); w.timer.Add(b.Seq, rows, bytes) {
 		w.detach()
-	} else {
-		w.keepFlush(b.Seq)
 	}
 	return nil
 }
@@ -93,12 +87,12 @@ func (w *writer) waitRoom(ctx context.Context) error {
 	for {
 		w.mu.Lock()
 		switch {
-		case w.err != nil:
+		case w.Err() != nil:
 			defer w.mu.Unlock()
-			return w.err
+			return w.Err()
 		case w.closing:
 			defer w.mu.Unlock()
-			return errors.New("write after close")
+			return sinkkit.ErrClosed
 		case len(w.queue) == 0:
 			return nil
 		}

@@ -10,17 +10,16 @@ import (
 	"github.com/twg-io/twg/plugins/postgres/rawtable"
 	"github.com/twg-io/twg/plugins/postgres/trouble"
 	"github.com/twg-io/twg/sdk"
+	"github.com/twg-io/twg/sdk/sinkkit"
 )
 
-// lane is a connection, what waits for it, and what it knows of the streams
-// that it writes. One goroutine, run, owns it but for the queue.
+// lane is a connection and what it knows of the streams that it writes. One
+// goroutine, run, owns it.
 type lane struct {
-	w     *writer
-	cfg   *config
-	db    *opened
-	out   *rawtable.Writer
-	queue *queue
-	lim   limits
+	w   *writer
+	cfg *config
+	db  *opened
+	out *rawtable.Writer
 
 	states map[pgstore.Claim]*pgstore.State
 	// staged transactions are still to go through the temporary table: where
@@ -32,31 +31,18 @@ type lane struct {
 }
 
 func newLane(w *writer, cfg *config, o *opened, t *trouble.Tracker) *lane {
-	l := &lane{w: w, cfg: cfg, db: o, trouble: t, out: o.table.NewWriter(o.conn), states: map[pgstore.Claim]*pgstore.State{}}
-	l.lim = limits{rows: cfg.set.MaxTxRows, bytes: int64(cfg.set.MaxTxBytes), linger: cfg.set.Linger}
-	if w.ses.Granularity == sdk.GranularityRecord {
-		l.lim.linger = 0
-	}
-	l.queue = newQueue(l.lim.bytes)
-	return l
+	return &lane{w: w, cfg: cfg, db: o, trouble: t, out: o.table.NewWriter(o.conn), states: map[pgstore.Claim]*pgstore.State{}}
 }
 
 func (l *lane) discard() { pgdial.Discard(l.db.conn) }
 
 // run writes what comes until the queue is closed, ctx ends or something fails.
-func (l *lane) run(ctx context.Context) {
-	defer l.queue.close()
+func (l *lane) run(ctx context.Context, q *sinkkit.Queue) error {
 	defer l.discard()
-	for {
-		jobs := l.queue.pop(ctx, l.lim)
-		if len(jobs) == 0 {
-			return
-		}
-		if err := l.write(ctx, jobs); err != nil {
-			l.w.fail(l.whyEnded(ctx, err))
-			return
-		}
+	if err := q.Drain(ctx, l.write); err != nil {
+		return l.whyEnded(ctx, err)
 	}
+	return nil
 }
 
 func (l *lane) about(err error) error {
@@ -66,7 +52,7 @@ func (l *lane) about(err error) error {
 // claim makes sure that every span's stream is claimed under its epoch, and
 // answers the jobs that have a stale one. Claiming a stream under a new epoch
 // makes one under an older epoch unknown again, hence the loop.
-func (l *lane) claim(ctx context.Context, jobs []*job) ([]*job, error) {
+func (l *lane) claim(ctx context.Context, jobs []*sinkkit.Job) ([]*sinkkit.Job, error) {
 	for {
 		claims, own := l.unclaimed(jobs)
 		if len(own) > 0 {
@@ -93,15 +79,15 @@ func (l *lane) claim(ctx context.Context, jobs []*job) ([]*job, error) {
 	}
 }
 
-// unclaimed are the claims that are still to be made. A span without an epoch
-// needs none: this sink does not gate its stream. Those are own.
-func (l *lane) unclaimed(jobs []*job) (claims []pgstore.Claim, own []sdk.Stream) {
+// unclaimed are the claims that are still to be made. A span that does not gate
+// needs none. Those are own.
+func (l *lane) unclaimed(jobs []*sinkkit.Job) (claims []pgstore.Claim, own []sdk.Stream) {
 	for _, j := range jobs {
-		for _, p := range j.parts {
-			c := p.claim()
+		for _, p := range j.Parts {
+			c := claimOf(p)
 			switch {
-			case l.states[c] != nil || slices.Contains(claims, c) || c.Epoch.IsZero() && slices.Contains(own, c.Stream):
-			case c.Epoch.IsZero():
+			case l.states[c] != nil || slices.Contains(claims, c) || !p.Gates && slices.Contains(own, c.Stream):
+			case !p.Gates:
 				own = append(own, c.Stream)
 			default:
 				claims = append(claims, c)
@@ -111,8 +97,8 @@ func (l *lane) unclaimed(jobs []*job) (claims []pgstore.Claim, own []sdk.Stream)
 	return claims, own
 }
 
-func (p *part) claim() pgstore.Claim {
-	return pgstore.Claim{Stream: p.span.Stream, Epoch: p.span.Epoch}
+func claimOf(p *sinkkit.Part) pgstore.Claim {
+	return pgstore.Claim{Stream: p.Span.Stream, Epoch: p.Span.Epoch}
 }
 
 // forget drops what is known of a stream.

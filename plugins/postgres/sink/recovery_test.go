@@ -41,7 +41,7 @@ func (r *rig) replay(s *Sink, stream sdk.Stream, from, next int64) replayed {
 		if len(b.Spans) != 1 || b.Spans[0].Stream != stream {
 			return fmt.Errorf("spans %+v", b.Spans)
 		}
-		out.spans = append(out.spans, text(b.Spans[0].From)+"-"+text(b.Spans[0].Next))
+		out.spans = append(out.spans, fmt.Sprint(b.Spans[0].From)+"-"+fmt.Sprint(b.Spans[0].Next))
 		return nil
 	})
 	r.fatal(err)

@@ -13,6 +13,7 @@ import (
 	"github.com/twg-io/twg/plugins/postgres/rawread"
 	"github.com/twg-io/twg/plugins/postgres/rawtable"
 	"github.com/twg-io/twg/sdk"
+	"github.com/twg-io/twg/sdk/sinkkit"
 )
 
 // spare keeps one connection for the next replay.
@@ -64,12 +65,16 @@ func (s *Sink) Replay(ctx context.Context, w sdk.Window, f func(*sdk.Batch) erro
 
 // replay reads coverage and rows in one snapshot: what is read is what was held
 // at that moment, also while rows are written and pruned.
-func (o *opened) replay(ctx context.Context, stall time.Duration, w sdk.Window, f func(*sdk.Batch) error) (read []sdk.Span, err error) {
+func (o *opened) replay(ctx context.Context, stall time.Duration, w sdk.Window, f func(*sdk.Batch) error) ([]sdk.Span, error) {
 	if err := o.table.CheckAllRows(ctx, o.conn, rawtable.Select); err != nil {
 		return nil, err
 	}
+	framer := sinkkit.NewFramer(w.Stream, sdk.DefaultLimits, func(b *sdk.Batch) error {
+		faultpoint.Hit("replay")
+		return f(b)
+	})
 	snapshot := pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly}
-	err = pgx.BeginTxFunc(ctx, o.conn, snapshot, func(tx pgx.Tx) error {
+	err := pgx.BeginTxFunc(ctx, o.conn, snapshot, func(tx pgx.Tx) error {
 		held, err := o.store.HeldWithin(ctx, tx, w)
 		if err != nil {
 			return err
@@ -77,20 +82,15 @@ func (o *opened) replay(ctx context.Context, stall time.Duration, w sdk.Window, 
 		if _, err := tx.Exec(ctx, rawread.ByKey+limitStall(stall), pgx.QueryExecModeSimpleProtocol); err != nil {
 			return err
 		}
-		r := rawread.New(o.conn.PgConn(), o.table.SQL(), w.Stream, sdk.DefaultLimits)
+		r := rawread.New(o.conn.PgConn(), o.table.SQL(), w.Stream, framer)
 		for _, h := range held {
-			err := r.Read(ctx, h, func(b *sdk.Batch) error {
-				faultpoint.Hit("replay")
-				return f(b)
-			})
-			if err != nil {
+			if err := r.Read(ctx, h); err != nil {
 				return err
 			}
-			read = append(read, sdk.Span{Stream: w.Stream, From: h.From, Next: h.Next})
 		}
 		return nil
 	})
-	return read, err
+	return framer.Given(), err
 }
 
 // limitStall lets the server end a replay whose reader takes nothing: its

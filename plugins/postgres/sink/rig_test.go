@@ -200,7 +200,7 @@ func (s *session) abort() {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	s.Close(ctx)
-	<-s.Writer.(*writer).done
+	<-s.Writer.(*writer).Done()
 }
 
 func (s *session) send(b *sdk.Batch) uint64 {

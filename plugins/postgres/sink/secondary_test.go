@@ -52,7 +52,7 @@ func TestSpansWithoutAnEpoch(t *testing.T) {
 // own is what the table says that it holds of a stream that it does not gate.
 func (r *rig) own(s *Sink) string {
 	r.t.Helper()
-	got, err := s.Coverage(context.Background(), sdk.LaneOwn, []sdk.Stream{streamA})
+	got, err := s.Held(context.Background(), []sdk.Stream{streamA})
 	r.fatal(err)
 	return fmt.Sprint(got[0].Set.Held())
 }

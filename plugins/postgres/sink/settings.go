@@ -1,6 +1,7 @@
 package sink
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
@@ -42,10 +43,19 @@ func (s Settings) capabilities(dial *pgdial.Dialer, name pgx.Identifier) sdk.Cap
 		Shapes:      []sdk.Shape{sdk.ShapeRaw},
 		Targets:     []string{"table " + s.Table + " at " + dial.Target()},
 		GivesUp:     s.givesUp(),
+		AnswerTime:  s.answerTime(),
 
 		CanonicalTargets: canonical(dial, name),
 		Memory:           s.memory(),
 	}
+}
+
+func (s Settings) answerTime() sdk.AnswerTime {
+	statement := cmp.Or(s.StatementTimeout, sdk.Unbounded)
+	if s.ConnectTimeout > statement {
+		return sdk.AnswerTime{Max: s.ConnectTimeout, Setting: "connect_timeout"}
+	}
+	return sdk.AnswerTime{Max: statement, Setting: "statement_timeout"}
 }
 
 func (s Settings) givesUp() []string {

@@ -5,7 +5,6 @@ package sink
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -16,17 +15,18 @@ import (
 	"github.com/twg-io/twg/plugins/postgres/pgstore"
 	"github.com/twg-io/twg/plugins/postgres/rawtable"
 	"github.com/twg-io/twg/sdk"
+	"github.com/twg-io/twg/sdk/sinkkit"
 )
 
-// Sink implements sdk.Sink, sdk.RecoveryStore and sdk.Replayer.
+// Sink implements sdk.Sink, sdk.RecoveryStore, sdk.Inventory and sdk.Replayer.
 type Sink struct {
 	raw, lanes line          // for calls of the store
 	spare      spare         // for reading rows back
 	stall      time.Duration // how long a replay's reader may take nothing
+	sessions   sinkkit.Sessions[*writer]
 
-	mu     sync.Mutex
-	cfg    *config
-	writer *writer // the newest session's
+	mu  sync.Mutex
+	cfg *config
 }
 
 // config is what Configure has accepted.
@@ -105,47 +105,17 @@ func (c *config) prepare(ctx context.Context, o *opened) (err error) {
 // have ended; what its backends still do is ended before a stream is claimed
 // again.
 func (s *Sink) Open(ctx context.Context, ses sdk.Session) (sdk.Writer, error) {
-	if err := s.endSession(ctx); err != nil {
-		return nil, err
-	}
 	cfg, err := s.config()
 	if err != nil {
 		return nil, err
 	}
-	w, err := newWriter(ctx, cfg, ses)
-	if err != nil {
-		return nil, err
-	}
-	s.mu.Lock()
-	s.writer = w
-	s.mu.Unlock()
-	return w, nil
-}
-
-func (s *Sink) endSession(ctx context.Context) error {
-	s.mu.Lock()
-	w := s.writer
-	s.mu.Unlock()
-	if w == nil {
-		return nil
-	}
-	w.abort()
-	select {
-	case <-w.done:
-		return nil
-	case <-ctx.Done():
-		return fmt.Errorf("end session %d: %w", w.ses.ID, ctx.Err())
-	}
+	return s.sessions.Open(ctx, func() (*writer, error) { return newWriter(ctx, cfg, ses) })
 }
 
 // liveSession is the token of the session that runs; a random one if none does.
 func (s *Sink) liveSession() [16]byte {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.writer != nil && !s.writer.over() {
-		return s.writer.token
+	if w, ok := s.sessions.Newest(); ok && !w.Over() {
+		return w.token
 	}
 	return pgstore.NewSession()
 }
-
-var errAborted = errors.New("the session was aborted")

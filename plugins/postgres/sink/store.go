@@ -59,15 +59,18 @@ func (s *Sink) Acquire(ctx context.Context, owner string, streams []sdk.Stream) 
 // Coverage implements sdk.OffsetStore.
 func (s *Sink) Coverage(ctx context.Context, lane string, streams []sdk.Stream) (out []sdk.StreamCoverage, err error) {
 	err = s.call(ctx, s.lineOf(lane), func(o *opened) (err error) {
-		if lane == sdk.LaneOwn { // asked for now and then: the time to tidy up
-			if err := o.store.Join(ctx, o.conn, streams); err != nil {
-				return err
-			}
-		}
 		out, err = o.store.Coverage(ctx, o.conn, lane, streams)
 		return err
 	})
 	return out, err
+}
+
+// Held implements sdk.Inventory. It is asked only now and then, so it also tidies up.
+func (s *Sink) Held(ctx context.Context, streams []sdk.Stream) ([]sdk.StreamCoverage, error) {
+	if err := s.call(ctx, &s.lanes, func(o *opened) error { return o.store.Join(ctx, o.conn, streams) }); err != nil {
+		return nil, err
+	}
+	return s.Coverage(ctx, sdk.LaneOwn, streams)
 }
 
 // Cursors implements sdk.OffsetStore.

@@ -40,7 +40,7 @@ func (l *lane) takenOver(ctx context.Context, claims []pgstore.Claim) error {
 	}
 	defer pgdial.Discard(conn)
 	for range takeoverLooks {
-		if err := l.db.store.TakenOver(ctx, conn, l.w.ses.Owner, claims); err != nil {
+		if err := l.db.store.TakenOver(ctx, conn, l.w.Session().Owner, claims); err != nil {
 			return err
 		}
 		time.Sleep(takeoverPause)

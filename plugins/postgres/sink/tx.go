@@ -1,16 +1,18 @@
 package sink
 
 import (
+	"github.com/twg-io/twg/plugins/postgres/copyrow"
 	"github.com/twg-io/twg/plugins/postgres/pgstore"
 	"github.com/twg-io/twg/plugins/postgres/rawtable"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
+	"github.com/twg-io/twg/sdk/sinkkit"
 )
 
 // tx is one transaction: the rows of jobs that are missing, and what the
 // streams hold then.
 type tx struct {
-	jobs    []*job
+	jobs    []*sinkkit.Job
 	rows    rawtable.Rows
 	changes map[*pgstore.State]*pgstore.Change
 	// refused are the rows that will never be there.
@@ -20,72 +22,37 @@ type tx struct {
 // build cuts what is held already out of the jobs, by position: rows that came
 // twice are there once. lost has the claims of spans that the host has sent
 // without rows that it takes for held and that are not.
-func (l *lane) build(jobs []*job) (t *tx, lost map[pgstore.Claim]string) {
+func (l *lane) build(jobs []*sinkkit.Job) (t *tx, lost map[pgstore.Claim]string) {
 	t = &tx{jobs: jobs, changes: map[*pgstore.State]*pgstore.Change{}, refused: map[*pgstore.State][]sdk.RejectedRow{}}
 	lost = map[pgstore.Claim]string{}
 	for _, j := range jobs {
-		for _, p := range j.parts {
-			if reason := t.add(p, l.states[p.claim()]); reason != "" {
-				lost[p.claim()] = reason
+		for _, p := range j.Parts {
+			if reason := t.add(p, l.states[claimOf(p)]); reason != "" {
+				lost[claimOf(p)] = reason
 			}
 		}
 	}
 	return t, lost
 }
 
-func (t *tx) add(p *part, st *pgstore.State) (lost string) {
+func (t *tx) add(p *sinkkit.Part, st *pgstore.State) (lost string) {
 	c := t.changes[st]
 	if c == nil {
 		c = &pgstore.Change{State: st, Add: &coverage.Set{}}
 		t.changes[st] = c
 	}
-	var missing []coverage.Interval
-	for _, m := range st.Missing(coverage.Interval{From: p.span.From, Next: p.span.Next}) {
-		missing = append(missing, c.Add.Missing(m)...)
+	rows, held, err := p.Take(sinkkit.Missing(c.Add, st.Missing(p.Interval())))
+	if err != nil {
+		return err.Error()
 	}
-	if reason := p.checkLeft(missing); reason != "" && !st.Own {
-		return reason
+	stream := copyrow.NewStream(p.Span.Stream)
+	for _, r := range rows {
+		t.rows = append(t.rows, rawtable.Segment{Batch: p.Batch, Stream: stream, From: r.From, To: r.To})
 	}
-	left := p.leftOut(st)
-	for _, m := range missing {
-		for _, r := range p.rows {
-			if in := r.within(p.batch, m); in.from < in.to {
-				t.rows = append(t.rows, rawtable.Segment{Batch: p.batch, Stream: p.enc, From: in.from, To: in.to})
-			}
-		}
-		for _, i := range left.Missing(m) {
-			c.Add.AddHeld(i)
-		}
+	for _, i := range held {
+		c.Add.AddHeld(i)
 	}
-	c.Cursors = append(c.Cursors, p.cursors...)
-	return ""
-}
-
-// leftOut are the positions of the rows that the host has left out, where that
-// does not mean that they are held: at a sink that does not gate.
-func (p *part) leftOut(st *pgstore.State) (out coverage.Set) {
-	if !st.Own {
-		return out
-	}
-	for _, r := range p.left {
-		for i := r.from; i < r.to; i++ {
-			pos := p.batch.Frame.Position(i)
-			out.AddHeld(coverage.Interval{From: pos, Next: pos + 1})
-		}
-	}
-	return out
-}
-
-// checkLeft makes sure that the rows that the host has left out are held: the
-// span would be claimed without them.
-func (p *part) checkLeft(missing []coverage.Interval) string {
-	for _, r := range p.left {
-		for _, m := range missing {
-			if in := r.within(p.batch, m); in.from < in.to {
-				return "position " + text(p.batch.Frame.Position(in.from)) + " was left out as held and the database does not hold it: it was restored to an older state, or emptied"
-			}
-		}
-	}
+	c.Cursors = append(c.Cursors, p.Cursors...)
 	return ""
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/twg-io/twg/internal/faultpoint"
 	"github.com/twg-io/twg/sdk"
+	"github.com/twg-io/twg/sdk/sinkkit"
 )
 
 const (
@@ -19,7 +20,7 @@ const (
 // write writes jobs in one transaction, and answers them. An error ends the
 // session: what became of the transaction is then found out by the next one,
 // which ends this one's backends and reads the coverage.
-func (l *lane) write(ctx context.Context, jobs []*job) error {
+func (l *lane) write(ctx context.Context, jobs []*sinkkit.Job) error {
 	l.pause(ctx)
 	defer l.cfg.dial.Watch(ctx, l.db.conn)()
 	staged := l.staged > 0 || l.db.table.RowSecurity

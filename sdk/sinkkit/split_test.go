@@ -1,11 +1,10 @@
-package sink
+package sinkkit
 
 import (
 	"fmt"
 	"strings"
 	"testing"
 
-	"github.com/twg-io/twg/plugins/postgres/pgstore"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/frame"
 )
@@ -60,34 +59,10 @@ func TestSplitRefusesWhatNoHostSends(t *testing.T) {
 			if c.edit != nil {
 				c.edit(c.b)
 			}
-			_, err := split(c.b)
+			_, err := Split(sdk.Session{}, c.b)
 			if c.want == "" && err != nil || !strings.Contains(fmt.Sprint(err), c.want) || err != nil && sdk.KindOf(err) != sdk.KindFatal {
 				t.Errorf("%v, want %q", err, c.want)
 			}
 		})
-	}
-}
-
-// Batches of one transaction that overlap give each row once.
-func TestBuildTakesEachPositionOnce(t *testing.T) {
-	l := &lane{states: map[pgstore.Claim]*pgstore.State{}}
-	var jobs []*job
-	for _, c := range [][]int64{{0, 1, 2, 3}, {2, 3, 4, 5}, {0, 1}} {
-		b := frameBatch(t, c, nil, sdk.Span{Stream: streamX, From: c[0], Next: c[len(c)-1] + 1})
-		parts, err := split(b)
-		if err != nil {
-			t.Fatal(err)
-		}
-		l.states[parts[0].claim()] = &pgstore.State{Stream: streamX}
-		jobs = append(jobs, &job{batch: b, parts: parts})
-	}
-	tx, lost := l.build(jobs)
-	if len(lost) > 0 || tx.rows.Len() != 6 {
-		t.Fatalf("%d rows, lost %v", tx.rows.Len(), lost)
-	}
-	for i := range 6 {
-		if seg, k := tx.rows.At(i); seg.Batch.Frame.Position(k) != int64(i) {
-			t.Errorf("row %d is position %d", i, seg.Batch.Frame.Position(k))
-		}
 	}
 }
