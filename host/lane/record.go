@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/twg-io/twg/internal/faultpoint"
+	"github.com/twg-io/twg/internal/grace"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
 )
@@ -164,7 +165,7 @@ func (l *Lane) Drain(ctx context.Context) error {
 		case <-l.wakeDrain:
 		case <-ctx.Done():
 			l.shedUnsent()
-			return l.Settle(context.WithoutCancel(ctx))
+			return l.Settle(grace.Detach(ctx))
 		}
 	}
 	l.shedUnsent()

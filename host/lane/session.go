@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/twg-io/twg/internal/faultpoint"
+	"github.com/twg-io/twg/internal/grace"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
 )
@@ -183,7 +184,7 @@ func (l *Lane) check(ctx context.Context) {
 
 // closeWriter ends a session in good order if the lane ends, else aborts it.
 func (l *Lane) closeWriter(ctx context.Context, w sdk.Writer) {
-	closing, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeTimeout)
+	closing, cancel := context.WithTimeout(grace.Detach(ctx), closeTimeout)
 	defer cancel()
 	if ctx.Err() == nil {
 		cancel() // abort

@@ -19,6 +19,7 @@ import (
 	"github.com/twg-io/twg/host/ackgate"
 	"github.com/twg-io/twg/host/lane"
 	"github.com/twg-io/twg/host/recovery"
+	"github.com/twg-io/twg/internal/grace"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -199,7 +200,7 @@ func (p *Pipeline) Run(ctx context.Context) error {
 	}
 	// Plugins are called with contexts of their own: a graceful stop still
 	// needs them. end is over when the time for a stop is.
-	end, abandon := context.WithCancel(context.WithoutCancel(ctx))
+	end, abandon := grace.Begin(ctx, p.gracePeriod())
 	reading, stopSource := context.WithCancel(end)
 	writing, stopSink := context.WithCancel(end)
 	p.stopSource, p.abandon = stopSource, abandon

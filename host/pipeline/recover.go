@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/twg-io/twg/host/recovery"
+	"github.com/twg-io/twg/internal/grace"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -61,7 +62,7 @@ func (p *Pipeline) loud(text string) {
 // recoverOnly is Run for a host that never touches the source: until ctx ends
 // or, if that is asked for, until nothing is missing any more.
 func (p *Pipeline) recoverOnly(ctx context.Context) error {
-	work, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	work, cancel := grace.Begin(ctx, p.gracePeriod())
 	defer cancel()
 	if p.cfg.UntilCaughtUp {
 		return p.catchUpSecondaries(ctx)
@@ -80,7 +81,7 @@ func (p *Pipeline) recoverOnly(ctx context.Context) error {
 		case <-stop:
 			stop = nil
 			close(p.stopRecovery)
-			defer time.AfterFunc(p.cfg.ShutdownTimeout, cancel).Stop()
+			defer time.AfterFunc(p.cfg.ShutdownTimeout-p.gracePeriod(), cancel).Stop()
 		case <-ended:
 			p.snapshot()
 			return nil
@@ -104,7 +105,7 @@ func (p *Pipeline) catchUpSecondaries(ctx context.Context) error {
 	if ctx.Err() != nil || len(p.workers) == 0 {
 		return nil
 	}
-	work, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	work, cancel := grace.Begin(ctx, p.gracePeriod())
 	defer cancel()
 	results := make(chan error, len(p.workers))
 	for _, w := range p.workers {
@@ -122,7 +123,7 @@ func (p *Pipeline) catchUpSecondaries(ctx context.Context) error {
 			case <-stop:
 				stop = nil
 				close(p.stopRecovery)
-				defer time.AfterFunc(p.cfg.ShutdownTimeout, cancel).Stop()
+				defer time.AfterFunc(p.cfg.ShutdownTimeout-p.gracePeriod(), cancel).Stop()
 			case err := <-results:
 				failed, waiting = append(failed, err), false
 			}

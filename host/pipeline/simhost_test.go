@@ -181,9 +181,6 @@ func (h *simHost) wake() {
 // stop is a graceful stop, which must end in time.
 func (h *simHost) stop() error {
 	limit := DefaultShutdownTimeout + time.Second
-	if len(h.lanes) > 0 { // their last records and their sessions' ends come on top
-		limit = 90 * time.Second
-	}
 	h.cancel()
 	select {
 	case err := <-h.done:

@@ -29,7 +29,7 @@ func (p *Pipeline) stop(err error) {
 	}
 	all := p.cfg.ShutdownTimeout
 	drain := all - min(closeTimeout, all/4)
-	p.stopping = &stopping{err: err, drained: time.Now().Add(drain), timer: time.AfterFunc(all, p.abandon)}
+	p.stopping = &stopping{err: err, drained: time.Now().Add(drain), timer: time.AfterFunc(all-p.gracePeriod(), p.abandon)}
 	time.AfterFunc(drain, func() { p.box.post(func() {}) }) // look again then
 	p.log.Debug("stopping", "reason", err)
 	for _, st := range p.allStreams() {
@@ -37,6 +37,15 @@ func (p *Pipeline) stop(err error) {
 			p.drop(st)
 		}
 	}
+}
+
+// gracePeriod is the end of shutdown_timeout, kept for recording what secondaries
+// have confirmed and for giving back recovery windows.
+func (p *Pipeline) gracePeriod() time.Duration {
+	if len(p.cfg.Secondaries) == 0 {
+		return 0
+	}
+	return min(settleTimeout, p.cfg.ShutdownTimeout/8)
 }
 
 // halt stops because going on would break the promise.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/twg-io/twg/internal/grace"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -19,7 +20,7 @@ const releaseTime = 2 * time.Second
 func (r *Worker) Leave(ctx context.Context) {
 	r.Close(ctx)
 	r.waitFor("", time.Time{})
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), releaseTime)
+	ctx, cancel := context.WithTimeout(grace.Detach(ctx), releaseTime)
 	defer cancel()
 	for _, id := range slices.Sorted(maps.Keys(r.claimed)) {
 		err := r.cfg.Store.CompleteWindow(ctx, sdk.WindowCompletion{ID: id, Fence: r.claimed[id]})

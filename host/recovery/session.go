@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/twg-io/twg/internal/grace"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
 )
@@ -318,7 +319,7 @@ func (s *session) take() (held, aside coverage.Set) {
 
 // close ends the session; what is unanswered is aborted.
 func (s *session) close(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeTimeout)
+	ctx, cancel := context.WithTimeout(grace.Detach(ctx), closeTimeout)
 	defer cancel()
 	if s.unanswered() > 0 {
 		cancel()

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/twg-io/twg/internal/faultpoint"
+	"github.com/twg-io/twg/internal/grace"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
 )
@@ -116,7 +117,7 @@ func (r *Worker) send(ctx context.Context, w *sdk.RecoveryWindow, f *search, dea
 	if ctx.Err() != nil { // it is to end
 		limit = closeTimeout
 	}
-	recording, cancel := context.WithTimeout(context.WithoutCancel(ctx), limit)
+	recording, cancel := context.WithTimeout(grace.Detach(ctx), limit)
 	defer cancel()
 	err = d.finish(recording)
 	switch {
