@@ -31,6 +31,9 @@ var (
 	listPair = regexp.MustCompile(`(?s)([^=\s]+)\s*=\s*(?:'((?:\\.|[^'\\])*)'|((?:\\.|[^\s\\])*))`)
 	// strayLogin is a password, or a URL with one, where it does not belong.
 	strayLogin = regexp.MustCompile(`(?i)\b(ssl)?(password|pwd)\s*=|://.*[:@]`)
+	// atInDatabase is a URL whose last @ cannot well end a password: it has none, or
+	// a whole address stands before the database's name.
+	atInDatabase = regexp.MustCompile(`^([^:/?]*|[^@/?]*:[^@/?]*@(localhost|[\w-]+(\.[\w-]+){2,}|[^@/?]+:\d{4,5}))/[^/:?]+(\?|$)`)
 	// mayHoldAt are the parameters of a URL in which an @ is nothing unusual.
 	mayHoldAt = regexp.MustCompile(`^(user|password|dbname|host|role|options|search_path|application_name|passfile|service(file)?|krbspn|ssl\w+)$`)
 )
@@ -65,6 +68,7 @@ func readDSN(text string) (d dsn, err error) {
 // urlPairs cuts the login off as the driver does, at an @ before the first /.
 // Any later @ may be where the login was meant to end.
 func urlPairs(rest string) (out []pair, err error) {
+	inDatabase := atInDatabase.MatchString(rest)
 	if i := strings.IndexAny(rest, "@/"); i >= 0 && rest[i] == '@' {
 		if _, query, _ := strings.Cut(rest[:i], "?"); strayLogin.MatchString(query) {
 			return nil, errSeparator
@@ -72,7 +76,7 @@ func urlPairs(rest string) (out []pair, err error) {
 		rest = rest[i+1:]
 	}
 	place, query, _ := strings.Cut(rest, "?")
-	if strings.Contains(place, "@") {
+	if strings.Contains(place, "@") && !inDatabase {
 		return nil, errAmbiguous
 	}
 	for field := range strings.FieldsFuncSeq(query, func(r rune) bool { return r == '&' }) {

@@ -82,3 +82,13 @@ func TestAWrongDSNIsToldWhatToDo(t *testing.T) {
 		}
 	}
 }
+
+func TestADatabaseMayHaveAnAtInItsName(t *testing.T) {
+	for _, server := range []string{"h", "u@h", "u:p@h:5432", "u:p@localhost", "u:p@127.0.0.1", "u:p@db.example.com"} {
+		d, err := New("postgres://"+server+"/shop@eu?sslmode=disable", Options{})
+		must(t, err)
+		if d.cfg.Database != "shop@eu" {
+			t.Errorf("%s: database %q", server, d.cfg.Database)
+		}
+	}
+}
