@@ -35,7 +35,7 @@ func decodeAttributes[T any](d *decoder, body *hclsyntax.Body, where string, tab
 			continue
 		}
 		places[a.name] = got.Range()
-		if a.name != tokenName {
+		if a.name != tokenName && a.name != passwordName {
 			d.doc.show(got.Range())
 		}
 		if v, ok := d.value(got.Expr, a.typ); !ok {
@@ -108,6 +108,8 @@ func typeName(t cty.Type) string {
 	switch {
 	case t == cty.String:
 		return "a string"
+	case t == cty.DynamicPseudoType:
+		return "a value"
 	case t == cty.Number:
 		return "a number"
 	case t == cty.Bool:

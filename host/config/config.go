@@ -5,6 +5,7 @@ import (
 
 	"github.com/hashicorp/hcl/v2"
 
+	"github.com/twg-io/twg/host/contract/spec"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -18,8 +19,10 @@ type Config struct {
 	// said.
 	MemoryLimit int64
 	// Admin is where the host answers for its health; nil: nowhere.
-	Admin     *Admin
-	Pipelines []*Pipeline
+	Admin      *Admin
+	Pipelines  []*Pipeline
+	Contracts  []*Contract
+	Registries map[string]*spec.Registry
 	// Secrets hides the values of env() and file() in text for people.
 	Secrets *Secrets
 
@@ -77,6 +80,11 @@ type Pipeline struct {
 	OnDivergence    OnDivergence
 	// AcceptLoss names source plugins whose records may be lost for good.
 	AcceptLoss []string
+	// Contracts are those that Routes name.
+	Contracts []spec.Contract
+	Routes    spec.Routes
+	// MaxRefusedPercent is the share of records, from 0 to 100, that may be refused.
+	MaxRefusedPercent float64
 	// Recovery is how secondary sinks are rebuilt.
 	Recovery Recovery
 	// Flow is how the memory budget is used.
@@ -86,6 +94,7 @@ type Pipeline struct {
 	Sinks  []*Sink
 
 	place
+	file        *Config
 	topicPlaces map[string]place // of the blocks in Topics
 }
 
@@ -203,6 +212,11 @@ func (p place) at(attr string) hcl.Range {
 		return r
 	}
 	return p.def
+}
+
+func (p place) has(attr string) bool {
+	_, ok := p.attrs[attr]
+	return ok
 }
 
 // Problem makes an error about the block's head.

@@ -29,6 +29,13 @@ const (
 	severityWarning = "warning"
 )
 
+// The summaries of what an unfinished file may lack.
+const (
+	NoPipeline      = "No pipeline"
+	NoSink          = "No sink"
+	UnknownContract = "Unknown contract"
+)
+
 // FileProblem is an error about a file that cannot be looked into.
 func FileProblem(file string, err error) Diagnostic {
 	return Diagnostic{Severity: severityError, Summary: "File cannot be checked", Detail: err.Error(), File: file}

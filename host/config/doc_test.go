@@ -6,8 +6,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-
-	"github.com/zclconf/go-cty/cty"
 )
 
 // docSection is the text of docs/config.md below a heading.
@@ -55,6 +53,10 @@ func TestDocumented(t *testing.T) {
 	documented(t, "### flow", flowAttributes)
 	documented(t, "### source \"plugin\"", sourceAttributes)
 	documented(t, "### sink \"plugin\" \"name\"", sinkAttributes)
+	documented(t, "## contract \"name\"", contractAttributes)
+	documented(t, "### column \"name\"", columnAttributes)
+	documented(t, "### rule \"name\"", ruleAttributes)
+	documented(t, "## registry \"name\"", registryAttributes)
 	values := docSection(t, "## Values")
 	for name := range functions(goldenEnv(), newDocument("", nil)) {
 		if !strings.Contains(values, "| `"+name+"(") {
@@ -66,11 +68,6 @@ func TestDocumented(t *testing.T) {
 // The defaults in the tables must be legal.
 func TestDefaultsAreLegal(t *testing.T) {
 	for _, a := range pipelineAttributes {
-		if a.def == "" {
-			continue
-		}
-		if err := a.set(&Pipeline{}, cty.StringVal(a.def)); err != nil {
-			t.Errorf("%s: %v", a.name, err)
-		}
+		setDefault(a, &Pipeline{}) // panics if not
 	}
 }

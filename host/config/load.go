@@ -29,6 +29,7 @@ func Load(filename string, src []byte, env Env) (*Config, Diagnostics) {
 	}
 	d.functions, d.mode = functions(env, d.doc), env.Mode
 	d.file(body, c)
+	d.unusedContracts(c)
 	d.diags = append(d.diags, CheckDelays(c)...)
 	d.diags.Sort()
 	return c, d.diags
@@ -51,25 +52,26 @@ func (d *decoder) problem(r hcl.Range, summary, detail string) {
 func (d *decoder) file(body *hclsyntax.Body, c *Config) {
 	d.readLocals(body)
 	c.top = place{doc: d.doc, attrs: decodeAttributes(d, body, "at the top of the file", fileAttributes, c, nil)}
+	d.readContracts(body, c)
 	names := map[string]bool{}
 	for _, b := range body.Blocks {
 		switch b.Type {
-		case "locals":
+		case "locals", "registry", "contract":
 		case "admin":
 			d.addAdmin(c, b)
 		case "pipeline":
-			p := d.pipeline(b)
+			p := d.pipeline(c, b)
 			if names[p.Name] {
 				d.problem(b.DefRange(), "Pipeline name used twice", fmt.Sprintf("There is a pipeline %q above. Give each pipeline of a file its own name.", p.Name))
 			}
 			names[p.Name] = true
 			c.Pipelines = append(c.Pipelines, p)
 		default:
-			d.unknownBlock(b, "at the top of a file", []string{"pipeline", "locals", "admin"})
+			d.unknownBlock(b, "at the top of a file", blocksIn("at the top of the file"))
 		}
 	}
 	if len(c.Pipelines) == 0 && len(d.diags) == 0 {
-		d.problem(body.EndRange, "No pipeline", `A file needs at least one block: pipeline "name" { source ... sink ... }.`)
+		d.problem(body.EndRange, NoPipeline, `A file needs at least one block: pipeline "name" { source ... sink ... }.`)
 	}
 }
 

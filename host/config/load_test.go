@@ -67,7 +67,7 @@ pipeline "orders" {
 	p := c.Pipelines[0]
 	got := []any{c.PluginDir, p.Role, p.Granularity, p.MemoryBudget, p.MaxRecordBytes, p.MaxAckDelay, p.ShutdownTimeout, p.OnGap, p.OnDivergence, p.AcceptLoss, p.Topics}
 	want := []any{"./bin", RoleIngest, sdk.GranularityRecord, int64(1 << 20), int64(100_000), 250 * time.Millisecond, 90 * time.Second, OnGapContinue, OnDivergenceNewIncarnation, []string{"queue"},
-		map[string]sdk.Granularity{"slow": sdk.GranularityBatch, "same": sdk.GranularityBatch}}
+		map[string]sdk.Granularity{"slow": sdk.GranularityBatch, "same": sdk.GranularityRecord}}
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got  %v\nwant %v", got, want)
 	}

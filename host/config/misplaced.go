@@ -17,7 +17,11 @@ var homes = []struct {
 	{"in a recovery block", namesOf(recoveryAttributes), nil},
 	{"in a flow block", namesOf(flowAttributes), nil},
 	{"in an admin block", namesOf(adminAttributes), nil},
-	{"at the top of the file", namesOf(fileAttributes), []string{"pipeline", "locals", "admin"}},
+	{"in a contract block", namesOf(contractAttributes), []string{"column", "rule"}},
+	{"in a column block", namesOf(columnAttributes), nil},
+	{"in a rule block", namesOf(ruleAttributes), nil},
+	{"in a registry block", namesOf(registryAttributes), nil},
+	{"at the top of the file", namesOf(fileAttributes), []string{"pipeline", "locals", "admin", "contract", "registry"}},
 }
 
 func namesOf[T any](table []attribute[T]) (names []string) {
@@ -37,6 +41,15 @@ func homeOf(name string, block bool) string {
 		}
 	}
 	return strings.Join(places, " or ")
+}
+
+func blocksIn(where string) []string {
+	for _, h := range homes {
+		if h.where == where {
+			return h.blocks
+		}
+	}
+	return nil
 }
 
 // isBlockIn reports whether a place has blocks of that name.

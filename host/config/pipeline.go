@@ -9,11 +9,12 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-func (d *decoder) pipeline(b *hclsyntax.Block) *Pipeline {
-	p := &Pipeline{Name: d.labels(b, "name")[0], Topics: map[string]sdk.Granularity{}, topicPlaces: map[string]place{}}
+func (d *decoder) pipeline(c *Config, b *hclsyntax.Block) *Pipeline {
+	p := &Pipeline{Name: d.labels(b, "name")[0], file: c, Topics: map[string]sdk.Granularity{}, topicPlaces: map[string]place{}}
 	p.place = place{doc: d.doc, def: b.DefRange()}
 	d.doc.pipelines = append(d.doc.pipelines, b.Range())
 	p.attrs = decodeAttributes(d, b.Body, "in a pipeline block", pipelineAttributes, p, nil)
+	p.Routes.Default, p.Routes.Topics = d.route(p, b.Body, p.Routes.Default), map[string][]string{}
 	for _, inner := range b.Body.Blocks {
 		switch inner.Type {
 		case "source":
@@ -68,15 +69,15 @@ func (d *decoder) addSink(p *Pipeline, b *hclsyntax.Block) {
 }
 
 func (d *decoder) addTopic(p *Pipeline, b *hclsyntax.Block) {
-	name, g := d.labels(b, "topic")[0], p.Granularity
-	decodeAttributes(d, b.Body, "in a topic block", topicAttributes, &g, nil)
+	name, t := d.labels(b, "topic")[0], topic{granularity: p.Granularity}
+	at := decodeBlock(d, b, topicAttributes, &t)
 	if _, twice := p.Topics[name]; twice {
 		d.problem(b.DefRange(), "Topic named twice", "Put what is said about a topic into one block.")
 	}
-	for _, inner := range b.Body.Blocks {
-		d.unknownBlock(inner, "in a topic block", nil)
+	if found := d.route(p, b.Body, t.contracts); len(found) > 0 {
+		p.Routes.Topics[name] = found
 	}
-	p.Topics[name], p.topicPlaces[name] = g, place{doc: d.doc, def: b.DefRange()}
+	p.Topics[name], p.topicPlaces[name] = t.granularity, at.place
 }
 
 func (d *decoder) addRecovery(p *Pipeline, b *hclsyntax.Block) {

@@ -50,7 +50,7 @@ func TestRefusals(t *testing.T) {
 		"R1: not durable":         {func(r *rawFirst) { r.raw.Durable = false }, []string{"capability durable", `"db"`, "Choose another sink"}},
 		"R1: not replayable":      {func(r *rawFirst) { r.raw.Replayable = false }, []string{"capability replayable", `"db"`, "Choose another sink"}},
 		"R1: no offset store":     {func(r *rawFirst) { r.raw.OffsetStore = false }, []string{"capability offset_store", `"db"`, "Choose another sink"}},
-		"R1: tables only":         {func(r *rawFirst) { r.raw.Shapes = []sdk.Shape{sdk.ShapeTable} }, []string{"shape raw", `"db"`, "Choose a sink"}},
+		"R1: tables only":         {func(r *rawFirst) { r.raw.Shapes = []sdk.Shape{sdk.ShapeTable} }, []string{"cannot be primary-raw", `"db"`, "Make it a secondary"}},
 
 		"R2: not durable, unsaid":            {func(r *rawFirst) { r.lake.Durable = false }, []string{"capability durable", `"lake"`, "write durable = false"}},
 		"R2: not durable, claimed":           {func(r *rawFirst) { r.lake.Durable = false; r.write(`"secondary"`, "\"secondary\"\ndurable = true\n") }, []string{"capability durable", `"lake"`, "Write durable = false"}},

@@ -29,6 +29,7 @@ func CheckRoles(p *Pipeline, source *sdk.Capabilities, sinks []*sdk.Capabilities
 		c.topics(source)
 	}
 	c.targets(sinks)
+	c.tables(source, sinks)
 	return c.diags
 }
 
@@ -54,15 +55,20 @@ func (c *roleCheck) gate(s *Sink, caps *sdk.Capabilities) {
 	if s.Role == SinkPrimaryRaw {
 		c.raw(s, caps)
 	}
-	if !slices.Contains(caps.Shapes, sdk.ShapeRaw) {
+	if !slices.Contains(caps.Shapes, sdk.ShapeRaw) && !caps.Typed() {
 		c.problem(s.place, "", "The gating sink lacks the shape raw",
-			fmt.Sprintf("Sink %q is given records as they came, and %q takes only decoded tables. Choose a sink that takes raw records.", s.Name, s.Plugin))
+			fmt.Sprintf("Sink %q is given records as they came, and %q takes neither those nor typed rows. Choose a sink that takes raw records.", s.Name, s.Plugin))
 	}
 	c.gateSize(s, caps)
 }
 
 // raw checks what the others are rebuilt from (R1).
 func (c *roleCheck) raw(s *Sink, caps *sdk.Capabilities) {
+	if caps.Typed() {
+		c.problem(s.place, "role", "A typed sink cannot be primary-raw",
+			fmt.Sprintf(`Other sinks are rebuilt from raw records, and sink %q keeps only rows. Make it a secondary of a raw sink, or the pipeline's only sink, without a role.`, s.Name))
+		return
+	}
 	if !caps.Replayable {
 		c.problem(s.place, "role", "primary-raw needs the capability replayable",
 			fmt.Sprintf("Other sinks are rebuilt from sink %q, and %q cannot be read back. Choose another sink, or take the role away: as the only sink it needs none.", s.Name, s.Plugin))

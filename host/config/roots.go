@@ -24,7 +24,7 @@ const oneGate = "the gating sink"
 // a file, with the names of those parts.
 var conclusions = map[string][]string{
 	"No source":                                         {"source", "role"},
-	"No sink":                                           {"sink"},
+	NoSink:                                              {"sink"},
 	"Second gating sink":                                {"role"},
 	"Secondary without primary-raw":                     {"role", "sink"},
 	"Recovery without a secondary":                      {"role", "sink", oneGate},
@@ -38,6 +38,8 @@ var conclusions = map[string][]string{
 	"The source is not replayable":                      {"accept_loss"},
 	"Unknown source in accept_loss":                     {"source"},
 	"Open endpoint without a token":                     {tokenName},
+	UnknownContract:                                     {"contract"},
+	"Unknown registry":                                  {"registry"},
 	"Unknown local":                                     {"locals"},
 	"Block about a topic that is not read":              {"topics"},
 	"Record larger than the budget":                     {"memory_budget"},

@@ -24,9 +24,9 @@ func (c *roleCheck) secondary(s *Sink, caps *sdk.Capabilities) {
 		c.problem(s.place, "durable", noDurable,
 			fmt.Sprintf("Sink %q: with these settings %q does not confirm that records are on stable storage, and has no flush that would. Write durable = false if what it loses may stay lost; else choose another sink, or settings with which it is durable.", s.Name, s.Plugin))
 	}
-	if !slices.Contains(caps.Shapes, sdk.ShapeRaw) {
+	if !slices.Contains(caps.Shapes, sdk.ShapeRaw) && !caps.Typed() {
 		c.problem(s.place, "", "The secondary lacks the shape raw",
-			fmt.Sprintf("Sink %q is given records as they came, and %q takes only decoded tables. Choose a sink that takes raw records.", s.Name, s.Plugin))
+			fmt.Sprintf("Sink %q is given records as they came, and %q takes neither those nor typed rows. Choose a sink that takes raw records.", s.Name, s.Plugin))
 	}
 	if c.tooSmall(caps) {
 		c.diags = append(c.diags, s.doc.warningAt(s.def, sizeSummary,

@@ -47,6 +47,18 @@ func CheckSettings(s *Settings, schema []sdk.Attribute) (sdk.Settings, Diagnosti
 	return sdk.NewSettings(text), c.diags
 }
 
+// Texts are the strings of one setting, read without its plugin. Mistakes are for
+// CheckSettings to report.
+func (s *Settings) Texts(name string) (texts []string) {
+	if a := s.body.Attributes[name]; a != nil {
+		v, diags := a.Expr.Value(s.ctx)
+		if v, _ = v.UnmarkDeep(); diags.HasErrors() || v.IsNull() || !v.IsWhollyKnown() || setNames(&texts, v) != nil {
+			return nil
+		}
+	}
+	return texts
+}
+
 type settingsCheck struct {
 	*Settings
 	out   map[string]json.RawMessage

@@ -53,10 +53,19 @@ var pipelineAttributes = []attribute[*Pipeline]{
 		}
 		return nil
 	}},
+	{"contract", cty.DynamicPseudoType, "", func(p *Pipeline, v cty.Value) error { return setNames(&p.Routes.Default, v) }},
+	{"max_refused_percent", cty.Number, "10", setRefusedPercent},
 }
 
-var topicAttributes = []attribute[*sdk.Granularity]{
-	{"granularity", cty.String, "batch", setGranularity},
+// topic is a topic block.
+type topic struct {
+	granularity sdk.Granularity
+	contracts   []string
+}
+
+var topicAttributes = []attribute[*topic]{
+	{"granularity", cty.String, "", func(t *topic, v cty.Value) error { return setGranularity(&t.granularity, v) }},
+	{"contract", cty.DynamicPseudoType, "", func(t *topic, v cty.Value) error { return setNames(&t.contracts, v) }},
 }
 
 var sourceAttributes []attribute[*Source]

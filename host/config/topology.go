@@ -14,7 +14,7 @@ func (d *decoder) topology(p *Pipeline) {
 		d.problem(p.def, "No source", `A pipeline needs one block source "plugin" { config { ... } }.`)
 	}
 	if len(p.Sinks) == 0 {
-		d.problem(p.def, "No sink", `A pipeline needs a block sink "plugin" "name" { config { ... } }.`)
+		d.problem(p.def, NoSink, `A pipeline needs a block sink "plugin" "name" { config { ... } }.`)
 	}
 	if p.Source != nil {
 		d.acceptLoss(p)
