@@ -99,7 +99,7 @@ func (f *checkedFile) pipeline(ctx context.Context, l launcher, p *config.Pipeli
 		}
 		if k.plugin != nil {
 			f.diags = append(f.diags, config.CheckFileAge(p, s, k.plugin.caps)...)
-			f.diags = append(f.diags, config.CheckStuck(p, s, k.plugin.description.Schema, k.plugin.settings)...)
+			f.diags = append(f.diags, config.CheckStuck(p, s, k.plugin.caps.AnswerTime, k.plugin.description.Schema, k.plugin.settings)...)
 		}
 		out.sinks = append(out.sinks, k)
 		sinks[i] = k.plugin.capabilities()

@@ -99,13 +99,15 @@ func (f *storeFlags) matched(p *checkedPipeline, streams []sdk.Stream) error {
 // hasStore reports whether the sink that gates keeps what the commands ask
 // for.
 func hasStore(p *checkedPipeline) bool {
-	caps := p.gate().plugin.caps
-	return caps.OffsetStore && caps.Replayable
+	return p.gate().plugin.caps.KeepsWindows()
 }
 
 // store starts the plugin of the sink that gates. No session is opened.
 func (f *storeFile) store(ctx context.Context, p *checkedPipeline) (sdk.RecoveryStore, error) {
 	gate := p.gate()
+	if gate.plugin.caps.NoWindows {
+		return nil, usageError("pipeline %q: sink %q (%s) keeps no store that could be asked: it lacks the capability windows", p.Name, gate.Name, gate.Plugin)
+	}
 	if !hasStore(p) {
 		return nil, usageError("pipeline %q: sink %q (%s) keeps no store that could be asked: it lacks a capability, offset_store or replayable", p.Name, gate.Name, gate.Plugin)
 	}

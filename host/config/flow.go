@@ -1,16 +1,12 @@
 package config
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 	"github.com/zclconf/go-cty/cty"
-
-	"github.com/twg-io/twg/sdk"
 )
 
 var flowAttributes = []attribute[*Flow]{
@@ -117,50 +113,4 @@ func (d *decoder) flowOrder(f *Flow) {
 func (f *Flow) readable() bool {
 	return f.MemoryDegraded > 0 && f.MemoryCritical > 0 && f.ChannelDegraded > 0 && f.ChannelCritical > 0 &&
 		f.StuckWarn > 0 && f.StuckUnhealthy > 0 && f.StuckExit > 0 && f.HangWarn > 0 && f.HangUnhealthy > 0 && f.HangExit > 0
-}
-
-// CheckStuck warns where a gating sink may take longer to answer, by a setting
-// of its own whose name ends in "_timeout", than the standstill is long that
-// counts as stuck (F3). schema and settings are the plugin's.
-func CheckStuck(p *Pipeline, s *Sink, schema []sdk.Attribute, settings sdk.Settings) Diagnostics {
-	var given map[string]json.RawMessage
-	if !s.Gates() || p.Flow.StuckWarn <= 0 || json.Unmarshal(settings.JSON(), &given) != nil {
-		return nil
-	}
-	var diags Diagnostics
-	for _, a := range schema {
-		d, ok := timeoutOf(a, given)
-		if !ok || d > 0 && d <= p.Flow.StuckWarn {
-			continue
-		}
-		takes := fmt.Sprintf("may take %s", d)
-		if d == 0 {
-			takes = "may take any time"
-		}
-		at := s.Settings.def
-		if got, said := s.Settings.body.Attributes[a.Name]; said {
-			at = got.NameRange
-		}
-		diags = append(diags, s.doc.warningAt(at, "Sink slower than what counts as stuck", fmt.Sprintf(
-			"By %s, sink %q %s, and a standstill of %s (stuck_warn) is reported as stuck while memory is high; after %s (stuck_exit) the host ends itself. Lower the one, or raise the others in the flow block.",
-			a.Name, s.Name, takes, p.Flow.StuckWarn, p.Flow.StuckExit)))
-	}
-	return diags
-}
-
-// timeoutOf is what a plugin's timeout is set to, or its default.
-func timeoutOf(a sdk.Attribute, given map[string]json.RawMessage) (time.Duration, bool) {
-	if a.Sensitive || a.Type != `"string"` || !strings.HasSuffix(a.Name, "_timeout") {
-		return 0, false
-	}
-	text, ok := given[a.Name]
-	if !ok {
-		text = json.RawMessage(a.Default)
-	}
-	var s string
-	if json.Unmarshal(text, &s) != nil {
-		return 0, false
-	}
-	d, err := time.ParseDuration(s)
-	return d, err == nil
 }

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"golang.org/x/tools/txtar"
 
@@ -40,6 +41,10 @@ var fakePlugins = map[string]struct {
 	"lake": {
 		schema: []sdk.Attribute{{Name: "dir", Type: `"string"`, Required: true, Doc: "the directory"}},
 		caps:   sdk.Capabilities{Durable: true, OffsetStore: true, Shapes: []sdk.Shape{sdk.ShapeRaw}},
+	},
+	"hourly": {
+		schema: []sdk.Attribute{{Name: "idle_timeout", Type: `"string"`, Default: `"9h"`, Doc: "delays no answer"}},
+		caps:   sdk.Capabilities{Durable: true, OffsetStore: true, Shapes: []sdk.Shape{sdk.ShapeRaw}, AnswerTime: sdk.AnswerTime{Max: time.Hour}},
 	},
 	"slow": {
 		schema: []sdk.Attribute{
@@ -79,7 +84,7 @@ func check(name, text string, env Env) (*Config, Diagnostics) {
 			sinks = append(sinks, ask(s.Plugin, s.Settings, &diags))
 			schema := fakePlugins[s.Plugin].schema
 			settings, _ := CheckSettings(s.Settings, schema)
-			diags = append(diags, CheckStuck(p, s, schema, settings)...)
+			diags = append(diags, CheckStuck(p, s, fakePlugins[s.Plugin].caps.AnswerTime, schema, settings)...)
 		}
 		diags = append(diags, CheckRoles(p, source, sinks)...)
 		a := Asked{Pipeline: p, Source: source}

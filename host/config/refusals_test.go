@@ -49,6 +49,7 @@ func TestRefusals(t *testing.T) {
 		"R1: durable is denied":   {func(r *rawFirst) { r.write("durable = true", "durable = false") }, []string{"durable = true", `"db"`, "Write durable"}},
 		"R1: not durable":         {func(r *rawFirst) { r.raw.Durable = false }, []string{"capability durable", `"db"`, "Choose another sink"}},
 		"R1: not replayable":      {func(r *rawFirst) { r.raw.Replayable = false }, []string{"capability replayable", `"db"`, "Choose another sink"}},
+		"R1: no windows":          {func(r *rawFirst) { r.raw.NoWindows = true }, []string{"capability windows", `"db"`, "Choose another sink"}},
 		"R1: no offset store":     {func(r *rawFirst) { r.raw.OffsetStore = false }, []string{"capability offset_store", `"db"`, "Choose another sink"}},
 		"R1: tables only":         {func(r *rawFirst) { r.raw.Shapes = []sdk.Shape{sdk.ShapeTable} }, []string{"cannot be primary-raw", `"db"`, "Make it a secondary"}},
 

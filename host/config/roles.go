@@ -73,6 +73,10 @@ func (c *roleCheck) raw(s *Sink, caps *sdk.Capabilities) {
 		c.problem(s.place, "role", "primary-raw needs the capability replayable",
 			fmt.Sprintf("Other sinks are rebuilt from sink %q, and %q cannot be read back. Choose another sink, or take the role away: as the only sink it needs none.", s.Name, s.Plugin))
 	}
+	if caps.NoWindows && len(c.p.Secondaries()) > 0 {
+		c.problem(s.place, "role", "primary-raw needs the capability windows",
+			fmt.Sprintf("Sink %q must keep track of what is being rebuilt from it, and %q cannot. Choose another sink, or take the secondary sinks away.", s.Name, s.Plugin))
+	}
 	if !caps.OffsetStore && len(c.p.Secondaries()) > 0 {
 		c.problem(s.place, "role", "primary-raw needs the capability offset_store",
 			fmt.Sprintf("Sink %q must also keep what each secondary sink holds, and %q cannot. Choose another sink, or take the secondary sinks away.", s.Name, s.Plugin))

@@ -126,7 +126,7 @@ func pause(ctx context.Context, d time.Duration) bool {
 func (l *Lane) live(ctx context.Context, id uint64) error {
 	ses := &session{id: id, sent: map[uint64]*piece{}, failed: make(chan struct{})}
 	w, err := l.cfg.Sink.Open(ctx, sdk.Session{
-		ID: id, Pipeline: l.cfg.Pipeline, Owner: l.cfg.Owner, Limits: l.cfg.Limits,
+		ID: id, Role: sdk.RoleSecondary, Pipeline: l.cfg.Pipeline, Owner: l.cfg.Owner, Limits: l.cfg.Limits,
 		Report: func(r sdk.Receipt) { l.receipt(ses, r) }, Fail: ses.fail,
 		Flushed: func(seq uint64) { l.flushed(ses, seq) },
 	})

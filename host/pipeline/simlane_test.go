@@ -119,6 +119,9 @@ func (simSecondary) Configure(sdk.Settings) (sdk.Capabilities, sdk.Diagnostics) 
 func (x simSecondary) who() string { return x.h.name + "/" + x.lane.name + "/" + x.use }
 
 func (x simSecondary) Open(ctx context.Context, ses sdk.Session) (sdk.Writer, error) {
+	if ses.Role != sdk.RoleSecondary {
+		return nil, sdk.Errorf(sdk.KindFatal, "", "a secondary was given role %d", ses.Role)
+	}
 	s, w := x.h.s, &simLaneWriter{x: x, ses: ses, closing: make(chan struct{})}
 	if err := x.h.call(ctx, x.lane.name+"/"+x.use, func() error {
 		if x.lane.target.down || s.fault(x.who(), 8, "secondary would not open") {

@@ -51,6 +51,9 @@ var errNoDatabase = errors.New("no database")
 func (s *sim) rawIsDown() bool { return time.Now().Before(s.rawDown) }
 
 func (r simRaw) Open(ctx context.Context, ses sdk.Session) (sdk.Writer, error) {
+	if ses.Role != sdk.RoleGating {
+		return nil, sdk.Errorf(sdk.KindFatal, "", "the gating sink was given role %d", ses.Role)
+	}
 	if err := r.h.call(ctx, "sink", func() error {
 		if r.h.s.rawIsDown() || r.h.s.fault(r.h.name+"/sink", 8, "sink would not open") {
 			return errNoDatabase

@@ -47,3 +47,13 @@ func (r supervisedReplay) Replay(ctx context.Context, w sdk.Window, f func(*sdk.
 	spans, err := proc.Sink(r.s.caps).(sdk.Replayer).Replay(ctx, w, f)
 	return spans, proc.explain(err)
 }
+
+// Held asks the process that runs now. It fails without own_coverage.
+func (p supervisedSink) Held(ctx context.Context, streams []sdk.Stream) ([]sdk.StreamCoverage, error) {
+	proc, err := p.s.live(ctx)
+	if err != nil {
+		return nil, err
+	}
+	held, err := proc.Sink(p.s.caps).(sdk.Inventory).Held(ctx, streams)
+	return held, proc.explain(err)
+}

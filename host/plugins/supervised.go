@@ -91,17 +91,23 @@ func (r supervisedReader) Close(ctx context.Context) error {
 
 // Sink is the plugin as a sink. Open waits for a process that runs. With the
 // capability offset_store it is an sdk.OffsetStore too, with replayable an
-// sdk.Replayer, and with both an sdk.RecoveryStore.
+// sdk.Replayer, and with windows an sdk.RecoveryStore.
 func (s *Supervisor) Sink() sdk.Sink {
 	sink := supervisedSink{supervised{s}}
 	store, replay := supervisedStore{s}, supervisedReplay{s}
 	switch {
-	case s.caps.OffsetStore && s.caps.Replayable:
+	case s.caps.KeepsWindows():
 		return struct {
 			supervisedSink
 			supervisedRecovery
 			supervisedReplay
 		}{sink, supervisedRecovery{store}, replay}
+	case s.caps.OffsetStore && s.caps.Replayable:
+		return struct {
+			supervisedSink
+			supervisedStore
+			supervisedReplay
+		}{sink, store, replay}
 	case s.caps.OffsetStore:
 		return struct {
 			supervisedSink

@@ -162,7 +162,7 @@ func (s *Supervisor) again(ctx context.Context, idle bool) *Process {
 func sameNature(a, b sdk.Capabilities) bool {
 	return a.Position == b.Position && a.Origin == b.Origin && a.Durable == b.Durable && a.DurableFlush == b.DurableFlush && a.Replayable == b.Replayable &&
 		a.OffsetStore == b.OffsetStore && a.OwnCoverage == b.OwnCoverage && a.Fencing == b.Fencing && a.Idempotent == b.Idempotent && a.AppendOnly == b.AppendOnly &&
-		a.HoldsUntilClose == b.HoldsUntilClose && a.Typed() == b.Typed() && a.Upserts == b.Upserts && a.KeepsRefused == b.KeepsRefused
+		a.NoWindows == b.NoWindows && a.HoldsUntilClose == b.HoldsUntilClose && a.Typed() == b.Typed() && a.Upserts == b.Upserts && a.KeepsRefused == b.KeepsRefused
 }
 
 func summary(diags sdk.Diagnostics) string {

@@ -13,7 +13,7 @@ import (
 // its sink says that it holds, and tells alarm of what is gone: see check. It is nil if
 // the sink cannot say.
 func Checker(store sdk.RecoveryStore, lane string, sink sdk.Sink, caps sdk.Capabilities, alarm func(string)) func(context.Context) error {
-	own, ok := sink.(sdk.OffsetStore)
+	own, ok := sdk.InventoryOf(sink)
 	if !ok || !caps.OwnCoverage {
 		return nil
 	}
@@ -36,7 +36,7 @@ func Checker(store sdk.RecoveryStore, lane string, sink sdk.Sink, caps sdk.Capab
 // it unless it was lost; what is written meanwhile can only be more. Where
 // somebody records a position again that is taken back here, coverage lags, and
 // the row is sent once more.
-func check(ctx context.Context, store sdk.RecoveryStore, lane string, sink sdk.OffsetStore) (lost int64, streams int, err error) {
+func check(ctx context.Context, store sdk.RecoveryStore, lane string, sink sdk.Inventory) (lost int64, streams int, err error) {
 	all, err := store.Streams(ctx)
 	if err != nil {
 		return 0, 0, fmt.Errorf("list streams: %w", err)
@@ -45,7 +45,7 @@ func check(ctx context.Context, store sdk.RecoveryStore, lane string, sink sdk.O
 	if err != nil {
 		return 0, 0, fmt.Errorf("read coverage of lane %s: %w", lane, err)
 	}
-	own, err := sink.Coverage(ctx, sdk.LaneOwn, all)
+	own, err := sink.Held(ctx, all)
 	if err != nil {
 		return 0, 0, fmt.Errorf("ask sink %s what it holds: %w", lane, err)
 	}

@@ -46,6 +46,10 @@ func (b *believer) Coverage(_ context.Context, lane string, streams []sdk.Stream
 	return out, nil
 }
 
+func (b *believer) Held(ctx context.Context, streams []sdk.Stream) ([]sdk.StreamCoverage, error) {
+	return b.Coverage(ctx, sdk.LaneOwn, streams)
+}
+
 func (b *believer) Record(_ context.Context, _ string, recs []sdk.CoverageRecord) error {
 	b.lost = map[sdk.Stream][]coverage.Interval{}
 	for _, r := range recs {

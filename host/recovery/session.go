@@ -86,7 +86,7 @@ func (r *Worker) openSession(ctx context.Context) (*session, error) {
 	s := &session{id: r.lastSession, open: map[uint64]*sent{}, changed: make(chan struct{}, 1), flushes: r.cfg.DurableFlush}
 	s.life, s.end = context.WithCancel(context.WithoutCancel(ctx))
 	w, err := r.cfg.Sink.Open(ctx, sdk.Session{
-		ID: s.id, Pipeline: r.cfg.Pipeline, Owner: r.cfg.Owner, Limits: r.cfg.Limits, Report: s.receipt, Flushed: s.flushed, Fail: s.over,
+		ID: s.id, Role: sdk.RoleSecondary, Pipeline: r.cfg.Pipeline, Owner: r.cfg.Owner, Limits: r.cfg.Limits, Report: s.receipt, Flushed: s.flushed, Fail: s.over,
 	})
 	if err != nil {
 		s.end()

@@ -517,6 +517,56 @@ func (TopicPresence) EnumDescriptor() ([]byte, []int) {
 	return file_twg_v1_twg_proto_rawDescGZIP(), []int{8}
 }
 
+// An unknown value is taken for UNSPECIFIED: a span gates if it has an epoch.
+type Role int32
+
+const (
+	Role_ROLE_UNSPECIFIED Role = 0
+	Role_ROLE_GATING      Role = 1
+	Role_ROLE_SECONDARY   Role = 2
+)
+
+// Enum value maps for Role.
+var (
+	Role_name = map[int32]string{
+		0: "ROLE_UNSPECIFIED",
+		1: "ROLE_GATING",
+		2: "ROLE_SECONDARY",
+	}
+	Role_value = map[string]int32{
+		"ROLE_UNSPECIFIED": 0,
+		"ROLE_GATING":      1,
+		"ROLE_SECONDARY":   2,
+	}
+)
+
+func (x Role) Enum() *Role {
+	p := new(Role)
+	*p = x
+	return p
+}
+
+func (x Role) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (Role) Descriptor() protoreflect.EnumDescriptor {
+	return file_twg_v1_twg_proto_enumTypes[9].Descriptor()
+}
+
+func (Role) Type() protoreflect.EnumType {
+	return &file_twg_v1_twg_proto_enumTypes[9]
+}
+
+func (x Role) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use Role.Descriptor instead.
+func (Role) EnumDescriptor() ([]byte, []int) {
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{9}
+}
+
 // An unknown value is taken for BATCH.
 type Granularity int32
 
@@ -551,11 +601,11 @@ func (x Granularity) String() string {
 }
 
 func (Granularity) Descriptor() protoreflect.EnumDescriptor {
-	return file_twg_v1_twg_proto_enumTypes[9].Descriptor()
+	return file_twg_v1_twg_proto_enumTypes[10].Descriptor()
 }
 
 func (Granularity) Type() protoreflect.EnumType {
-	return &file_twg_v1_twg_proto_enumTypes[9]
+	return &file_twg_v1_twg_proto_enumTypes[10]
 }
 
 func (x Granularity) Number() protoreflect.EnumNumber {
@@ -564,7 +614,7 @@ func (x Granularity) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Granularity.Descriptor instead.
 func (Granularity) EnumDescriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{9}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{10}
 }
 
 // An unknown value is a protocol error.
@@ -601,11 +651,11 @@ func (x Shape) String() string {
 }
 
 func (Shape) Descriptor() protoreflect.EnumDescriptor {
-	return file_twg_v1_twg_proto_enumTypes[10].Descriptor()
+	return file_twg_v1_twg_proto_enumTypes[11].Descriptor()
 }
 
 func (Shape) Type() protoreflect.EnumType {
-	return &file_twg_v1_twg_proto_enumTypes[10]
+	return &file_twg_v1_twg_proto_enumTypes[11]
 }
 
 func (x Shape) Number() protoreflect.EnumNumber {
@@ -614,7 +664,7 @@ func (x Shape) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use Shape.Descriptor instead.
 func (Shape) EnumDescriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{10}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{11}
 }
 
 // An unknown value is a protocol error.
@@ -661,11 +711,11 @@ func (x OutcomeKind) String() string {
 }
 
 func (OutcomeKind) Descriptor() protoreflect.EnumDescriptor {
-	return file_twg_v1_twg_proto_enumTypes[11].Descriptor()
+	return file_twg_v1_twg_proto_enumTypes[12].Descriptor()
 }
 
 func (OutcomeKind) Type() protoreflect.EnumType {
-	return &file_twg_v1_twg_proto_enumTypes[11]
+	return &file_twg_v1_twg_proto_enumTypes[12]
 }
 
 func (x OutcomeKind) Number() protoreflect.EnumNumber {
@@ -674,7 +724,7 @@ func (x OutcomeKind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use OutcomeKind.Descriptor instead.
 func (OutcomeKind) EnumDescriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{11}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{12}
 }
 
 // An unknown value is taken for OPEN.
@@ -720,11 +770,11 @@ func (x WindowState) String() string {
 }
 
 func (WindowState) Descriptor() protoreflect.EnumDescriptor {
-	return file_twg_v1_twg_proto_enumTypes[12].Descriptor()
+	return file_twg_v1_twg_proto_enumTypes[13].Descriptor()
 }
 
 func (WindowState) Type() protoreflect.EnumType {
-	return &file_twg_v1_twg_proto_enumTypes[12]
+	return &file_twg_v1_twg_proto_enumTypes[13]
 }
 
 func (x WindowState) Number() protoreflect.EnumNumber {
@@ -733,7 +783,7 @@ func (x WindowState) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use WindowState.Descriptor instead.
 func (WindowState) EnumDescriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{12}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{13}
 }
 
 type DescribeRequest struct {
@@ -1358,8 +1408,8 @@ type Capabilities struct {
 	// What the process takes at most with these settings. Without it the host
 	// assumes something.
 	Memory *Memory `protobuf:"bytes,18,opt,name=memory,proto3" json:"memory,omitempty"`
-	// Of a sink with an offset store: while it does not gate, Coverage of the lane
-	// without a name ("") says what its target holds now.
+	// While the sink does not gate, it can say what its target holds now: by Held,
+	// or without feature "roles" by Coverage of the lane without a name ("").
 	OwnCoverage bool `protobuf:"varint,19,opt,name=own_coverage,json=ownCoverage,proto3" json:"own_coverage,omitempty"`
 	// For people: the safeguards that these settings turn off.
 	GivesUp []string `protobuf:"bytes,20,rep,name=gives_up,json=givesUp,proto3" json:"gives_up,omitempty"`
@@ -1369,7 +1419,12 @@ type Capabilities struct {
 	// Of a typed sink: it keeps one row for each key and takes streams in order.
 	Upserts bool `protobuf:"varint,22,opt,name=upserts,proto3" json:"upserts,omitempty"`
 	// Of a typed sink: it keeps refused records and serves ListRefused.
-	KeepsRefused  bool `protobuf:"varint,23,opt,name=keeps_refused,json=keepsRefused,proto3" json:"keeps_refused,omitempty"`
+	KeepsRefused bool `protobuf:"varint,23,opt,name=keeps_refused,json=keepsRefused,proto3" json:"keeps_refused,omitempty"`
+	// With feature "roles": the store keeps windows and the lanes besides raw.
+	// Without the feature, offset_store and replayable together say so.
+	Windows bool `protobuf:"varint,40,opt,name=windows,proto3" json:"windows,omitempty"`
+	// With feature "roles". Absent: the host goes by settings named *_timeout.
+	AnswerTime    *AnswerTime `protobuf:"bytes,41,opt,name=answer_time,json=answerTime,proto3" json:"answer_time,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1565,6 +1620,74 @@ func (x *Capabilities) GetKeepsRefused() bool {
 	return false
 }
 
+func (x *Capabilities) GetWindows() bool {
+	if x != nil {
+		return x.Windows
+	}
+	return false
+}
+
+func (x *Capabilities) GetAnswerTime() *AnswerTime {
+	if x != nil {
+		return x.AnswerTime
+	}
+	return nil
+}
+
+// How long a sink that is in order may take to answer a batch.
+type AnswerTime struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	MaxMs int64                  `protobuf:"varint,1,opt,name=max_ms,json=maxMs,proto3" json:"max_ms,omitempty"` // 0: any time
+	// The setting that decides it, if one does.
+	Setting       string `protobuf:"bytes,2,opt,name=setting,proto3" json:"setting,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AnswerTime) Reset() {
+	*x = AnswerTime{}
+	mi := &file_twg_v1_twg_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AnswerTime) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AnswerTime) ProtoMessage() {}
+
+func (x *AnswerTime) ProtoReflect() protoreflect.Message {
+	mi := &file_twg_v1_twg_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AnswerTime.ProtoReflect.Descriptor instead.
+func (*AnswerTime) Descriptor() ([]byte, []int) {
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *AnswerTime) GetMaxMs() int64 {
+	if x != nil {
+		return x.MaxMs
+	}
+	return 0
+}
+
+func (x *AnswerTime) GetSetting() string {
+	if x != nil {
+		return x.Setting
+	}
+	return ""
+}
+
 // Memory that a plugin's process takes besides what any such process does, as
 // the system counts it: the collector's garbage included. In bytes.
 type Memory struct {
@@ -1584,7 +1707,7 @@ type Memory struct {
 
 func (x *Memory) Reset() {
 	*x = Memory{}
-	mi := &file_twg_v1_twg_proto_msgTypes[9]
+	mi := &file_twg_v1_twg_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1596,7 +1719,7 @@ func (x *Memory) String() string {
 func (*Memory) ProtoMessage() {}
 
 func (x *Memory) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[9]
+	mi := &file_twg_v1_twg_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1609,7 +1732,7 @@ func (x *Memory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Memory.ProtoReflect.Descriptor instead.
 func (*Memory) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{9}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Memory) GetUsualBytes() int64 {
@@ -1652,7 +1775,7 @@ type Diagnostic struct {
 
 func (x *Diagnostic) Reset() {
 	*x = Diagnostic{}
-	mi := &file_twg_v1_twg_proto_msgTypes[10]
+	mi := &file_twg_v1_twg_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1664,7 +1787,7 @@ func (x *Diagnostic) String() string {
 func (*Diagnostic) ProtoMessage() {}
 
 func (x *Diagnostic) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[10]
+	mi := &file_twg_v1_twg_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1677,7 +1800,7 @@ func (x *Diagnostic) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Diagnostic.ProtoReflect.Descriptor instead.
 func (*Diagnostic) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{10}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Diagnostic) GetWarning() bool {
@@ -1721,7 +1844,7 @@ type Stream struct {
 
 func (x *Stream) Reset() {
 	*x = Stream{}
-	mi := &file_twg_v1_twg_proto_msgTypes[11]
+	mi := &file_twg_v1_twg_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1733,7 +1856,7 @@ func (x *Stream) String() string {
 func (*Stream) ProtoMessage() {}
 
 func (x *Stream) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[11]
+	mi := &file_twg_v1_twg_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1746,7 +1869,7 @@ func (x *Stream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stream.ProtoReflect.Descriptor instead.
 func (*Stream) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{11}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Stream) GetCluster() []byte {
@@ -1788,7 +1911,7 @@ type Epoch struct {
 
 func (x *Epoch) Reset() {
 	*x = Epoch{}
-	mi := &file_twg_v1_twg_proto_msgTypes[12]
+	mi := &file_twg_v1_twg_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1800,7 +1923,7 @@ func (x *Epoch) String() string {
 func (*Epoch) ProtoMessage() {}
 
 func (x *Epoch) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[12]
+	mi := &file_twg_v1_twg_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1813,7 +1936,7 @@ func (x *Epoch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Epoch.ProtoReflect.Descriptor instead.
 func (*Epoch) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{12}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Epoch) GetNumber() uint64 {
@@ -1846,7 +1969,7 @@ type Span struct {
 
 func (x *Span) Reset() {
 	*x = Span{}
-	mi := &file_twg_v1_twg_proto_msgTypes[13]
+	mi := &file_twg_v1_twg_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1858,7 +1981,7 @@ func (x *Span) String() string {
 func (*Span) ProtoMessage() {}
 
 func (x *Span) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[13]
+	mi := &file_twg_v1_twg_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1871,7 +1994,7 @@ func (x *Span) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Span.ProtoReflect.Descriptor instead.
 func (*Span) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{13}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Span) GetStream() *Stream {
@@ -1934,7 +2057,7 @@ type Cursor struct {
 
 func (x *Cursor) Reset() {
 	*x = Cursor{}
-	mi := &file_twg_v1_twg_proto_msgTypes[14]
+	mi := &file_twg_v1_twg_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1946,7 +2069,7 @@ func (x *Cursor) String() string {
 func (*Cursor) ProtoMessage() {}
 
 func (x *Cursor) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[14]
+	mi := &file_twg_v1_twg_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1959,7 +2082,7 @@ func (x *Cursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cursor.ProtoReflect.Descriptor instead.
 func (*Cursor) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{14}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Cursor) GetStream() *Stream {
@@ -1993,7 +2116,7 @@ type Interval struct {
 
 func (x *Interval) Reset() {
 	*x = Interval{}
-	mi := &file_twg_v1_twg_proto_msgTypes[15]
+	mi := &file_twg_v1_twg_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2005,7 +2128,7 @@ func (x *Interval) String() string {
 func (*Interval) ProtoMessage() {}
 
 func (x *Interval) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[15]
+	mi := &file_twg_v1_twg_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2018,7 +2141,7 @@ func (x *Interval) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Interval.ProtoReflect.Descriptor instead.
 func (*Interval) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{15}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Interval) GetFrom() int64 {
@@ -2046,7 +2169,7 @@ type VoidInterval struct {
 
 func (x *VoidInterval) Reset() {
 	*x = VoidInterval{}
-	mi := &file_twg_v1_twg_proto_msgTypes[16]
+	mi := &file_twg_v1_twg_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2058,7 +2181,7 @@ func (x *VoidInterval) String() string {
 func (*VoidInterval) ProtoMessage() {}
 
 func (x *VoidInterval) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[16]
+	mi := &file_twg_v1_twg_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2071,7 +2194,7 @@ func (x *VoidInterval) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use VoidInterval.ProtoReflect.Descriptor instead.
 func (*VoidInterval) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{16}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *VoidInterval) GetFrom() int64 {
@@ -2111,7 +2234,7 @@ type Error struct {
 
 func (x *Error) Reset() {
 	*x = Error{}
-	mi := &file_twg_v1_twg_proto_msgTypes[17]
+	mi := &file_twg_v1_twg_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2123,7 +2246,7 @@ func (x *Error) String() string {
 func (*Error) ProtoMessage() {}
 
 func (x *Error) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[17]
+	mi := &file_twg_v1_twg_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2136,7 +2259,7 @@ func (x *Error) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Error.ProtoReflect.Descriptor instead.
 func (*Error) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{17}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Error) GetScope() ErrorScope {
@@ -2206,7 +2329,7 @@ type Limits struct {
 
 func (x *Limits) Reset() {
 	*x = Limits{}
-	mi := &file_twg_v1_twg_proto_msgTypes[18]
+	mi := &file_twg_v1_twg_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2218,7 +2341,7 @@ func (x *Limits) String() string {
 func (*Limits) ProtoMessage() {}
 
 func (x *Limits) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[18]
+	mi := &file_twg_v1_twg_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2231,7 +2354,7 @@ func (x *Limits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Limits.ProtoReflect.Descriptor instead.
 func (*Limits) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{18}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Limits) GetFrameRecords() int64 {
@@ -2288,7 +2411,7 @@ type Ping struct {
 
 func (x *Ping) Reset() {
 	*x = Ping{}
-	mi := &file_twg_v1_twg_proto_msgTypes[19]
+	mi := &file_twg_v1_twg_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2300,7 +2423,7 @@ func (x *Ping) String() string {
 func (*Ping) ProtoMessage() {}
 
 func (x *Ping) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[19]
+	mi := &file_twg_v1_twg_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2313,7 +2436,7 @@ func (x *Ping) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ping.ProtoReflect.Descriptor instead.
 func (*Ping) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{19}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Ping) GetNonce() uint64 {
@@ -2340,7 +2463,7 @@ type Pong struct {
 
 func (x *Pong) Reset() {
 	*x = Pong{}
-	mi := &file_twg_v1_twg_proto_msgTypes[20]
+	mi := &file_twg_v1_twg_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2352,7 +2475,7 @@ func (x *Pong) String() string {
 func (*Pong) ProtoMessage() {}
 
 func (x *Pong) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[20]
+	mi := &file_twg_v1_twg_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2365,7 +2488,7 @@ func (x *Pong) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Pong.ProtoReflect.Descriptor instead.
 func (*Pong) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{20}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Pong) GetNonce() uint64 {
@@ -2403,7 +2526,7 @@ type SourceCommand struct {
 
 func (x *SourceCommand) Reset() {
 	*x = SourceCommand{}
-	mi := &file_twg_v1_twg_proto_msgTypes[21]
+	mi := &file_twg_v1_twg_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2415,7 +2538,7 @@ func (x *SourceCommand) String() string {
 func (*SourceCommand) ProtoMessage() {}
 
 func (x *SourceCommand) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[21]
+	mi := &file_twg_v1_twg_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2428,7 +2551,7 @@ func (x *SourceCommand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SourceCommand.ProtoReflect.Descriptor instead.
 func (*SourceCommand) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{21}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *SourceCommand) GetMsg() isSourceCommand_Msg {
@@ -2605,7 +2728,7 @@ type SourceEvent struct {
 
 func (x *SourceEvent) Reset() {
 	*x = SourceEvent{}
-	mi := &file_twg_v1_twg_proto_msgTypes[22]
+	mi := &file_twg_v1_twg_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2617,7 +2740,7 @@ func (x *SourceEvent) String() string {
 func (*SourceEvent) ProtoMessage() {}
 
 func (x *SourceEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[22]
+	mi := &file_twg_v1_twg_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2630,7 +2753,7 @@ func (x *SourceEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SourceEvent.ProtoReflect.Descriptor instead.
 func (*SourceEvent) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{22}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *SourceEvent) GetMsg() isSourceEvent_Msg {
@@ -2894,7 +3017,7 @@ type OpenSource struct {
 
 func (x *OpenSource) Reset() {
 	*x = OpenSource{}
-	mi := &file_twg_v1_twg_proto_msgTypes[23]
+	mi := &file_twg_v1_twg_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2906,7 +3029,7 @@ func (x *OpenSource) String() string {
 func (*OpenSource) ProtoMessage() {}
 
 func (x *OpenSource) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[23]
+	mi := &file_twg_v1_twg_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2919,7 +3042,7 @@ func (x *OpenSource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenSource.ProtoReflect.Descriptor instead.
 func (*OpenSource) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{23}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *OpenSource) GetLimits() *Limits {
@@ -2944,7 +3067,7 @@ type Opened struct {
 
 func (x *Opened) Reset() {
 	*x = Opened{}
-	mi := &file_twg_v1_twg_proto_msgTypes[24]
+	mi := &file_twg_v1_twg_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2956,7 +3079,7 @@ func (x *Opened) String() string {
 func (*Opened) ProtoMessage() {}
 
 func (x *Opened) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[24]
+	mi := &file_twg_v1_twg_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2969,7 +3092,7 @@ func (x *Opened) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Opened.ProtoReflect.Descriptor instead.
 func (*Opened) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{24}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{25}
 }
 
 // From host to source: bytes of frames that may be sent more. From sink to
@@ -2984,7 +3107,7 @@ type Credit struct {
 
 func (x *Credit) Reset() {
 	*x = Credit{}
-	mi := &file_twg_v1_twg_proto_msgTypes[25]
+	mi := &file_twg_v1_twg_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2996,7 +3119,7 @@ func (x *Credit) String() string {
 func (*Credit) ProtoMessage() {}
 
 func (x *Credit) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[25]
+	mi := &file_twg_v1_twg_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3009,7 +3132,7 @@ func (x *Credit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Credit.ProtoReflect.Descriptor instead.
 func (*Credit) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{25}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Credit) GetBytes() int64 {
@@ -3039,7 +3162,7 @@ type SourceBatch struct {
 
 func (x *SourceBatch) Reset() {
 	*x = SourceBatch{}
-	mi := &file_twg_v1_twg_proto_msgTypes[26]
+	mi := &file_twg_v1_twg_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3051,7 +3174,7 @@ func (x *SourceBatch) String() string {
 func (*SourceBatch) ProtoMessage() {}
 
 func (x *SourceBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[26]
+	mi := &file_twg_v1_twg_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3064,7 +3187,7 @@ func (x *SourceBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SourceBatch.ProtoReflect.Descriptor instead.
 func (*SourceBatch) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{26}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *SourceBatch) GetSpans() []*Span {
@@ -3097,7 +3220,7 @@ type Assigned struct {
 
 func (x *Assigned) Reset() {
 	*x = Assigned{}
-	mi := &file_twg_v1_twg_proto_msgTypes[27]
+	mi := &file_twg_v1_twg_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3109,7 +3232,7 @@ func (x *Assigned) String() string {
 func (*Assigned) ProtoMessage() {}
 
 func (x *Assigned) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[27]
+	mi := &file_twg_v1_twg_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3122,7 +3245,7 @@ func (x *Assigned) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Assigned.ProtoReflect.Descriptor instead.
 func (*Assigned) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{27}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *Assigned) GetStreams() []*Assignment {
@@ -3149,7 +3272,7 @@ type Assignment struct {
 
 func (x *Assignment) Reset() {
 	*x = Assignment{}
-	mi := &file_twg_v1_twg_proto_msgTypes[28]
+	mi := &file_twg_v1_twg_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3161,7 +3284,7 @@ func (x *Assignment) String() string {
 func (*Assignment) ProtoMessage() {}
 
 func (x *Assignment) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[28]
+	mi := &file_twg_v1_twg_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3174,7 +3297,7 @@ func (x *Assignment) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Assignment.ProtoReflect.Descriptor instead.
 func (*Assignment) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{28}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Assignment) GetStream() *Stream {
@@ -3229,7 +3352,7 @@ type Resolve struct {
 
 func (x *Resolve) Reset() {
 	*x = Resolve{}
-	mi := &file_twg_v1_twg_proto_msgTypes[29]
+	mi := &file_twg_v1_twg_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3241,7 +3364,7 @@ func (x *Resolve) String() string {
 func (*Resolve) ProtoMessage() {}
 
 func (x *Resolve) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[29]
+	mi := &file_twg_v1_twg_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3254,7 +3377,7 @@ func (x *Resolve) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Resolve.ProtoReflect.Descriptor instead.
 func (*Resolve) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{29}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Resolve) GetRequest() uint64 {
@@ -3282,7 +3405,7 @@ type Query struct {
 
 func (x *Query) Reset() {
 	*x = Query{}
-	mi := &file_twg_v1_twg_proto_msgTypes[30]
+	mi := &file_twg_v1_twg_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3294,7 +3417,7 @@ func (x *Query) String() string {
 func (*Query) ProtoMessage() {}
 
 func (x *Query) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[30]
+	mi := &file_twg_v1_twg_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3307,7 +3430,7 @@ func (x *Query) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Query.ProtoReflect.Descriptor instead.
 func (*Query) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{30}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *Query) GetStream() *Stream {
@@ -3342,7 +3465,7 @@ type Resolved struct {
 
 func (x *Resolved) Reset() {
 	*x = Resolved{}
-	mi := &file_twg_v1_twg_proto_msgTypes[31]
+	mi := &file_twg_v1_twg_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3354,7 +3477,7 @@ func (x *Resolved) String() string {
 func (*Resolved) ProtoMessage() {}
 
 func (x *Resolved) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[31]
+	mi := &file_twg_v1_twg_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3367,7 +3490,7 @@ func (x *Resolved) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Resolved.ProtoReflect.Descriptor instead.
 func (*Resolved) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{31}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Resolved) GetRequest() uint64 {
@@ -3401,7 +3524,7 @@ type ResolvedPosition struct {
 
 func (x *ResolvedPosition) Reset() {
 	*x = ResolvedPosition{}
-	mi := &file_twg_v1_twg_proto_msgTypes[32]
+	mi := &file_twg_v1_twg_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3413,7 +3536,7 @@ func (x *ResolvedPosition) String() string {
 func (*ResolvedPosition) ProtoMessage() {}
 
 func (x *ResolvedPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[32]
+	mi := &file_twg_v1_twg_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3426,7 +3549,7 @@ func (x *ResolvedPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResolvedPosition.ProtoReflect.Descriptor instead.
 func (*ResolvedPosition) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{32}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *ResolvedPosition) GetStream() *Stream {
@@ -3453,7 +3576,7 @@ type Start struct {
 
 func (x *Start) Reset() {
 	*x = Start{}
-	mi := &file_twg_v1_twg_proto_msgTypes[33]
+	mi := &file_twg_v1_twg_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3465,7 +3588,7 @@ func (x *Start) String() string {
 func (*Start) ProtoMessage() {}
 
 func (x *Start) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[33]
+	mi := &file_twg_v1_twg_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3478,7 +3601,7 @@ func (x *Start) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Start.ProtoReflect.Descriptor instead.
 func (*Start) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{33}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Start) GetRequest() uint64 {
@@ -3512,7 +3635,7 @@ type StartRun struct {
 
 func (x *StartRun) Reset() {
 	*x = StartRun{}
-	mi := &file_twg_v1_twg_proto_msgTypes[34]
+	mi := &file_twg_v1_twg_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3524,7 +3647,7 @@ func (x *StartRun) String() string {
 func (*StartRun) ProtoMessage() {}
 
 func (x *StartRun) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[34]
+	mi := &file_twg_v1_twg_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3537,7 +3660,7 @@ func (x *StartRun) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StartRun.ProtoReflect.Descriptor instead.
 func (*StartRun) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{34}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *StartRun) GetStream() *Stream {
@@ -3592,7 +3715,7 @@ type Started struct {
 
 func (x *Started) Reset() {
 	*x = Started{}
-	mi := &file_twg_v1_twg_proto_msgTypes[35]
+	mi := &file_twg_v1_twg_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3604,7 +3727,7 @@ func (x *Started) String() string {
 func (*Started) ProtoMessage() {}
 
 func (x *Started) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[35]
+	mi := &file_twg_v1_twg_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3617,7 +3740,7 @@ func (x *Started) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Started.ProtoReflect.Descriptor instead.
 func (*Started) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{35}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Started) GetRequest() uint64 {
@@ -3644,7 +3767,7 @@ type Commit struct {
 
 func (x *Commit) Reset() {
 	*x = Commit{}
-	mi := &file_twg_v1_twg_proto_msgTypes[36]
+	mi := &file_twg_v1_twg_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3656,7 +3779,7 @@ func (x *Commit) String() string {
 func (*Commit) ProtoMessage() {}
 
 func (x *Commit) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[36]
+	mi := &file_twg_v1_twg_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3669,7 +3792,7 @@ func (x *Commit) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Commit.ProtoReflect.Descriptor instead.
 func (*Commit) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{36}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *Commit) GetRequest() uint64 {
@@ -3697,7 +3820,7 @@ type Mark struct {
 
 func (x *Mark) Reset() {
 	*x = Mark{}
-	mi := &file_twg_v1_twg_proto_msgTypes[37]
+	mi := &file_twg_v1_twg_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3709,7 +3832,7 @@ func (x *Mark) String() string {
 func (*Mark) ProtoMessage() {}
 
 func (x *Mark) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[37]
+	mi := &file_twg_v1_twg_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3722,7 +3845,7 @@ func (x *Mark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Mark.ProtoReflect.Descriptor instead.
 func (*Mark) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{37}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *Mark) GetStream() *Stream {
@@ -3757,7 +3880,7 @@ type Committed struct {
 
 func (x *Committed) Reset() {
 	*x = Committed{}
-	mi := &file_twg_v1_twg_proto_msgTypes[38]
+	mi := &file_twg_v1_twg_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3769,7 +3892,7 @@ func (x *Committed) String() string {
 func (*Committed) ProtoMessage() {}
 
 func (x *Committed) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[38]
+	mi := &file_twg_v1_twg_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3782,7 +3905,7 @@ func (x *Committed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Committed.ProtoReflect.Descriptor instead.
 func (*Committed) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{38}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *Committed) GetRequest() uint64 {
@@ -3811,7 +3934,7 @@ type CommittedMark struct {
 
 func (x *CommittedMark) Reset() {
 	*x = CommittedMark{}
-	mi := &file_twg_v1_twg_proto_msgTypes[39]
+	mi := &file_twg_v1_twg_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3823,7 +3946,7 @@ func (x *CommittedMark) String() string {
 func (*CommittedMark) ProtoMessage() {}
 
 func (x *CommittedMark) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[39]
+	mi := &file_twg_v1_twg_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3836,7 +3959,7 @@ func (x *CommittedMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommittedMark.ProtoReflect.Descriptor instead.
 func (*CommittedMark) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{39}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *CommittedMark) GetStream() *Stream {
@@ -3877,7 +4000,7 @@ type Drop struct {
 
 func (x *Drop) Reset() {
 	*x = Drop{}
-	mi := &file_twg_v1_twg_proto_msgTypes[40]
+	mi := &file_twg_v1_twg_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3889,7 +4012,7 @@ func (x *Drop) String() string {
 func (*Drop) ProtoMessage() {}
 
 func (x *Drop) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[40]
+	mi := &file_twg_v1_twg_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3902,7 +4025,7 @@ func (x *Drop) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Drop.ProtoReflect.Descriptor instead.
 func (*Drop) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{40}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *Drop) GetRequest() uint64 {
@@ -3929,7 +4052,7 @@ type Dropped struct {
 
 func (x *Dropped) Reset() {
 	*x = Dropped{}
-	mi := &file_twg_v1_twg_proto_msgTypes[41]
+	mi := &file_twg_v1_twg_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3941,7 +4064,7 @@ func (x *Dropped) String() string {
 func (*Dropped) ProtoMessage() {}
 
 func (x *Dropped) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[41]
+	mi := &file_twg_v1_twg_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3954,7 +4077,7 @@ func (x *Dropped) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Dropped.ProtoReflect.Descriptor instead.
 func (*Dropped) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{41}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Dropped) GetRequest() uint64 {
@@ -3982,7 +4105,7 @@ type Revoking struct {
 
 func (x *Revoking) Reset() {
 	*x = Revoking{}
-	mi := &file_twg_v1_twg_proto_msgTypes[42]
+	mi := &file_twg_v1_twg_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3994,7 +4117,7 @@ func (x *Revoking) String() string {
 func (*Revoking) ProtoMessage() {}
 
 func (x *Revoking) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[42]
+	mi := &file_twg_v1_twg_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4007,7 +4130,7 @@ func (x *Revoking) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoking.ProtoReflect.Descriptor instead.
 func (*Revoking) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{42}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Revoking) GetRuns() []uint64 {
@@ -4033,7 +4156,7 @@ type Lost struct {
 
 func (x *Lost) Reset() {
 	*x = Lost{}
-	mi := &file_twg_v1_twg_proto_msgTypes[43]
+	mi := &file_twg_v1_twg_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4045,7 +4168,7 @@ func (x *Lost) String() string {
 func (*Lost) ProtoMessage() {}
 
 func (x *Lost) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[43]
+	mi := &file_twg_v1_twg_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4058,7 +4181,7 @@ func (x *Lost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lost.ProtoReflect.Descriptor instead.
 func (*Lost) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{43}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Lost) GetRuns() []uint64 {
@@ -4082,7 +4205,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_twg_v1_twg_proto_msgTypes[44]
+	mi := &file_twg_v1_twg_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4094,7 +4217,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[44]
+	mi := &file_twg_v1_twg_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4107,7 +4230,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{44}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Gap) GetStream() *Stream {
@@ -4163,7 +4286,7 @@ type Lag struct {
 
 func (x *Lag) Reset() {
 	*x = Lag{}
-	mi := &file_twg_v1_twg_proto_msgTypes[45]
+	mi := &file_twg_v1_twg_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4175,7 +4298,7 @@ func (x *Lag) String() string {
 func (*Lag) ProtoMessage() {}
 
 func (x *Lag) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[45]
+	mi := &file_twg_v1_twg_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4188,7 +4311,7 @@ func (x *Lag) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lag.ProtoReflect.Descriptor instead.
 func (*Lag) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{45}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Lag) GetStreams() []*StreamEnd {
@@ -4215,7 +4338,7 @@ type TopicStates struct {
 
 func (x *TopicStates) Reset() {
 	*x = TopicStates{}
-	mi := &file_twg_v1_twg_proto_msgTypes[46]
+	mi := &file_twg_v1_twg_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4227,7 +4350,7 @@ func (x *TopicStates) String() string {
 func (*TopicStates) ProtoMessage() {}
 
 func (x *TopicStates) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[46]
+	mi := &file_twg_v1_twg_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4240,7 +4363,7 @@ func (x *TopicStates) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TopicStates.ProtoReflect.Descriptor instead.
 func (*TopicStates) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{46}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *TopicStates) GetTopics() []*TopicState {
@@ -4262,7 +4385,7 @@ type TopicState struct {
 
 func (x *TopicState) Reset() {
 	*x = TopicState{}
-	mi := &file_twg_v1_twg_proto_msgTypes[47]
+	mi := &file_twg_v1_twg_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4274,7 +4397,7 @@ func (x *TopicState) String() string {
 func (*TopicState) ProtoMessage() {}
 
 func (x *TopicState) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[47]
+	mi := &file_twg_v1_twg_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4287,7 +4410,7 @@ func (x *TopicState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TopicState.ProtoReflect.Descriptor instead.
 func (*TopicState) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{47}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *TopicState) GetTopic() []byte {
@@ -4323,7 +4446,7 @@ type StreamEnd struct {
 
 func (x *StreamEnd) Reset() {
 	*x = StreamEnd{}
-	mi := &file_twg_v1_twg_proto_msgTypes[48]
+	mi := &file_twg_v1_twg_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4335,7 +4458,7 @@ func (x *StreamEnd) String() string {
 func (*StreamEnd) ProtoMessage() {}
 
 func (x *StreamEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[48]
+	mi := &file_twg_v1_twg_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4348,7 +4471,7 @@ func (x *StreamEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamEnd.ProtoReflect.Descriptor instead.
 func (*StreamEnd) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{48}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *StreamEnd) GetStream() *Stream {
@@ -4388,7 +4511,7 @@ type Ended struct {
 
 func (x *Ended) Reset() {
 	*x = Ended{}
-	mi := &file_twg_v1_twg_proto_msgTypes[49]
+	mi := &file_twg_v1_twg_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4400,7 +4523,7 @@ func (x *Ended) String() string {
 func (*Ended) ProtoMessage() {}
 
 func (x *Ended) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[49]
+	mi := &file_twg_v1_twg_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4413,7 +4536,7 @@ func (x *Ended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ended.ProtoReflect.Descriptor instead.
 func (*Ended) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{49}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Ended) GetRuns() []uint64 {
@@ -4434,7 +4557,7 @@ type Stop struct {
 
 func (x *Stop) Reset() {
 	*x = Stop{}
-	mi := &file_twg_v1_twg_proto_msgTypes[50]
+	mi := &file_twg_v1_twg_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4446,7 +4569,7 @@ func (x *Stop) String() string {
 func (*Stop) ProtoMessage() {}
 
 func (x *Stop) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[50]
+	mi := &file_twg_v1_twg_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4459,7 +4582,7 @@ func (x *Stop) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stop.ProtoReflect.Descriptor instead.
 func (*Stop) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{50}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Stop) GetDeadlineMs() int64 {
@@ -4477,7 +4600,7 @@ type Stopped struct {
 
 func (x *Stopped) Reset() {
 	*x = Stopped{}
-	mi := &file_twg_v1_twg_proto_msgTypes[51]
+	mi := &file_twg_v1_twg_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4489,7 +4612,7 @@ func (x *Stopped) String() string {
 func (*Stopped) ProtoMessage() {}
 
 func (x *Stopped) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[51]
+	mi := &file_twg_v1_twg_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4502,7 +4625,7 @@ func (x *Stopped) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stopped.ProtoReflect.Descriptor instead.
 func (*Stopped) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{51}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{52}
 }
 
 // Host to sink.
@@ -4523,7 +4646,7 @@ type SinkCommand struct {
 
 func (x *SinkCommand) Reset() {
 	*x = SinkCommand{}
-	mi := &file_twg_v1_twg_proto_msgTypes[52]
+	mi := &file_twg_v1_twg_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4535,7 +4658,7 @@ func (x *SinkCommand) String() string {
 func (*SinkCommand) ProtoMessage() {}
 
 func (x *SinkCommand) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[52]
+	mi := &file_twg_v1_twg_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4548,7 +4671,7 @@ func (x *SinkCommand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SinkCommand.ProtoReflect.Descriptor instead.
 func (*SinkCommand) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{52}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *SinkCommand) GetMsg() isSinkCommand_Msg {
@@ -4672,7 +4795,7 @@ type SinkEvent struct {
 
 func (x *SinkEvent) Reset() {
 	*x = SinkEvent{}
-	mi := &file_twg_v1_twg_proto_msgTypes[53]
+	mi := &file_twg_v1_twg_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4684,7 +4807,7 @@ func (x *SinkEvent) String() string {
 func (*SinkEvent) ProtoMessage() {}
 
 func (x *SinkEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[53]
+	mi := &file_twg_v1_twg_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4697,7 +4820,7 @@ func (x *SinkEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SinkEvent.ProtoReflect.Descriptor instead.
 func (*SinkEvent) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{53}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *SinkEvent) GetMsg() isSinkEvent_Msg {
@@ -4838,13 +4961,14 @@ type OpenSink struct {
 	Pipeline      string                 `protobuf:"bytes,3,opt,name=pipeline,proto3" json:"pipeline,omitempty"`
 	Owner         string                 `protobuf:"bytes,4,opt,name=owner,proto3" json:"owner,omitempty"`
 	Granularity   Granularity            `protobuf:"varint,5,opt,name=granularity,proto3,enum=twg.v1.Granularity" json:"granularity,omitempty"`
+	Role          Role                   `protobuf:"varint,40,opt,name=role,proto3,enum=twg.v1.Role" json:"role,omitempty"` // with feature "roles" only
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *OpenSink) Reset() {
 	*x = OpenSink{}
-	mi := &file_twg_v1_twg_proto_msgTypes[54]
+	mi := &file_twg_v1_twg_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4856,7 +4980,7 @@ func (x *OpenSink) String() string {
 func (*OpenSink) ProtoMessage() {}
 
 func (x *OpenSink) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[54]
+	mi := &file_twg_v1_twg_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4869,7 +4993,7 @@ func (x *OpenSink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenSink.ProtoReflect.Descriptor instead.
 func (*OpenSink) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{54}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *OpenSink) GetSession() uint64 {
@@ -4907,6 +5031,13 @@ func (x *OpenSink) GetGranularity() Granularity {
 	return Granularity_GRANULARITY_UNSPECIFIED
 }
 
+func (x *OpenSink) GetRole() Role {
+	if x != nil {
+		return x.Role
+	}
+	return Role_ROLE_UNSPECIFIED
+}
+
 type SinkBatch struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Session uint64                 `protobuf:"varint,1,opt,name=session,proto3" json:"session,omitempty"`
@@ -4929,7 +5060,7 @@ type SinkBatch struct {
 
 func (x *SinkBatch) Reset() {
 	*x = SinkBatch{}
-	mi := &file_twg_v1_twg_proto_msgTypes[55]
+	mi := &file_twg_v1_twg_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4941,7 +5072,7 @@ func (x *SinkBatch) String() string {
 func (*SinkBatch) ProtoMessage() {}
 
 func (x *SinkBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[55]
+	mi := &file_twg_v1_twg_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4954,7 +5085,7 @@ func (x *SinkBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SinkBatch.ProtoReflect.Descriptor instead.
 func (*SinkBatch) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{55}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *SinkBatch) GetSession() uint64 {
@@ -5037,7 +5168,7 @@ type Typed struct {
 
 func (x *Typed) Reset() {
 	*x = Typed{}
-	mi := &file_twg_v1_twg_proto_msgTypes[56]
+	mi := &file_twg_v1_twg_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5049,7 +5180,7 @@ func (x *Typed) String() string {
 func (*Typed) ProtoMessage() {}
 
 func (x *Typed) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[56]
+	mi := &file_twg_v1_twg_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5062,7 +5193,7 @@ func (x *Typed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typed.ProtoReflect.Descriptor instead.
 func (*Typed) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{56}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Typed) GetTables() []*TableRows {
@@ -5104,7 +5235,7 @@ type TableRows struct {
 
 func (x *TableRows) Reset() {
 	*x = TableRows{}
-	mi := &file_twg_v1_twg_proto_msgTypes[57]
+	mi := &file_twg_v1_twg_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5116,7 +5247,7 @@ func (x *TableRows) String() string {
 func (*TableRows) ProtoMessage() {}
 
 func (x *TableRows) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[57]
+	mi := &file_twg_v1_twg_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5129,7 +5260,7 @@ func (x *TableRows) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TableRows.ProtoReflect.Descriptor instead.
 func (*TableRows) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{57}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *TableRows) GetContract() string {
@@ -5159,7 +5290,7 @@ type Refusal struct {
 
 func (x *Refusal) Reset() {
 	*x = Refusal{}
-	mi := &file_twg_v1_twg_proto_msgTypes[58]
+	mi := &file_twg_v1_twg_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5171,7 +5302,7 @@ func (x *Refusal) String() string {
 func (*Refusal) ProtoMessage() {}
 
 func (x *Refusal) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[58]
+	mi := &file_twg_v1_twg_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5184,7 +5315,7 @@ func (x *Refusal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Refusal.ProtoReflect.Descriptor instead.
 func (*Refusal) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{58}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Refusal) GetRow() uint32 {
@@ -5237,7 +5368,7 @@ type ListRefusedRequest struct {
 
 func (x *ListRefusedRequest) Reset() {
 	*x = ListRefusedRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[59]
+	mi := &file_twg_v1_twg_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5249,7 +5380,7 @@ func (x *ListRefusedRequest) String() string {
 func (*ListRefusedRequest) ProtoMessage() {}
 
 func (x *ListRefusedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[59]
+	mi := &file_twg_v1_twg_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5262,7 +5393,7 @@ func (x *ListRefusedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRefusedRequest.ProtoReflect.Descriptor instead.
 func (*ListRefusedRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{59}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *ListRefusedRequest) GetId() []byte {
@@ -5324,7 +5455,7 @@ type RefusedRecord struct {
 
 func (x *RefusedRecord) Reset() {
 	*x = RefusedRecord{}
-	mi := &file_twg_v1_twg_proto_msgTypes[60]
+	mi := &file_twg_v1_twg_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5336,7 +5467,7 @@ func (x *RefusedRecord) String() string {
 func (*RefusedRecord) ProtoMessage() {}
 
 func (x *RefusedRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[60]
+	mi := &file_twg_v1_twg_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5349,7 +5480,7 @@ func (x *RefusedRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RefusedRecord.ProtoReflect.Descriptor instead.
 func (*RefusedRecord) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{60}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *RefusedRecord) GetId() []byte {
@@ -5418,7 +5549,7 @@ type RowRange struct {
 
 func (x *RowRange) Reset() {
 	*x = RowRange{}
-	mi := &file_twg_v1_twg_proto_msgTypes[61]
+	mi := &file_twg_v1_twg_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5430,7 +5561,7 @@ func (x *RowRange) String() string {
 func (*RowRange) ProtoMessage() {}
 
 func (x *RowRange) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[61]
+	mi := &file_twg_v1_twg_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5443,7 +5574,7 @@ func (x *RowRange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RowRange.ProtoReflect.Descriptor instead.
 func (*RowRange) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{61}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *RowRange) GetFrom() uint32 {
@@ -5469,7 +5600,7 @@ type Flush struct {
 
 func (x *Flush) Reset() {
 	*x = Flush{}
-	mi := &file_twg_v1_twg_proto_msgTypes[62]
+	mi := &file_twg_v1_twg_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5481,7 +5612,7 @@ func (x *Flush) String() string {
 func (*Flush) ProtoMessage() {}
 
 func (x *Flush) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[62]
+	mi := &file_twg_v1_twg_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5494,7 +5625,7 @@ func (x *Flush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Flush.ProtoReflect.Descriptor instead.
 func (*Flush) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{62}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Flush) GetSeq() uint64 {
@@ -5516,7 +5647,7 @@ type Flushed struct {
 
 func (x *Flushed) Reset() {
 	*x = Flushed{}
-	mi := &file_twg_v1_twg_proto_msgTypes[63]
+	mi := &file_twg_v1_twg_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5528,7 +5659,7 @@ func (x *Flushed) String() string {
 func (*Flushed) ProtoMessage() {}
 
 func (x *Flushed) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[63]
+	mi := &file_twg_v1_twg_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5541,7 +5672,7 @@ func (x *Flushed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Flushed.ProtoReflect.Descriptor instead.
 func (*Flushed) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{63}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Flushed) GetSession() uint64 {
@@ -5569,7 +5700,7 @@ type Receipt struct {
 
 func (x *Receipt) Reset() {
 	*x = Receipt{}
-	mi := &file_twg_v1_twg_proto_msgTypes[64]
+	mi := &file_twg_v1_twg_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5581,7 +5712,7 @@ func (x *Receipt) String() string {
 func (*Receipt) ProtoMessage() {}
 
 func (x *Receipt) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[64]
+	mi := &file_twg_v1_twg_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5594,7 +5725,7 @@ func (x *Receipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipt.ProtoReflect.Descriptor instead.
 func (*Receipt) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{64}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Receipt) GetSession() uint64 {
@@ -5637,7 +5768,7 @@ type Outcome struct {
 
 func (x *Outcome) Reset() {
 	*x = Outcome{}
-	mi := &file_twg_v1_twg_proto_msgTypes[65]
+	mi := &file_twg_v1_twg_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5649,7 +5780,7 @@ func (x *Outcome) String() string {
 func (*Outcome) ProtoMessage() {}
 
 func (x *Outcome) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[65]
+	mi := &file_twg_v1_twg_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5662,7 +5793,7 @@ func (x *Outcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outcome.ProtoReflect.Descriptor instead.
 func (*Outcome) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{65}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Outcome) GetSpan() uint32 {
@@ -5725,7 +5856,7 @@ type RejectedRow struct {
 
 func (x *RejectedRow) Reset() {
 	*x = RejectedRow{}
-	mi := &file_twg_v1_twg_proto_msgTypes[66]
+	mi := &file_twg_v1_twg_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5737,7 +5868,7 @@ func (x *RejectedRow) String() string {
 func (*RejectedRow) ProtoMessage() {}
 
 func (x *RejectedRow) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[66]
+	mi := &file_twg_v1_twg_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5750,7 +5881,7 @@ func (x *RejectedRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RejectedRow.ProtoReflect.Descriptor instead.
 func (*RejectedRow) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{66}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *RejectedRow) GetPosition() int64 {
@@ -5786,7 +5917,7 @@ type ReplayRequest struct {
 
 func (x *ReplayRequest) Reset() {
 	*x = ReplayRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[67]
+	mi := &file_twg_v1_twg_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5798,7 +5929,7 @@ func (x *ReplayRequest) String() string {
 func (*ReplayRequest) ProtoMessage() {}
 
 func (x *ReplayRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[67]
+	mi := &file_twg_v1_twg_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5811,7 +5942,7 @@ func (x *ReplayRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayRequest.ProtoReflect.Descriptor instead.
 func (*ReplayRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{67}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *ReplayRequest) GetStream() *Stream {
@@ -5856,7 +5987,7 @@ type ReplayEvent struct {
 
 func (x *ReplayEvent) Reset() {
 	*x = ReplayEvent{}
-	mi := &file_twg_v1_twg_proto_msgTypes[68]
+	mi := &file_twg_v1_twg_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5868,7 +5999,7 @@ func (x *ReplayEvent) String() string {
 func (*ReplayEvent) ProtoMessage() {}
 
 func (x *ReplayEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[68]
+	mi := &file_twg_v1_twg_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5881,7 +6012,7 @@ func (x *ReplayEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayEvent.ProtoReflect.Descriptor instead.
 func (*ReplayEvent) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{68}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *ReplayEvent) GetMsg() isReplayEvent_Msg {
@@ -5951,7 +6082,7 @@ type ReplayBatch struct {
 
 func (x *ReplayBatch) Reset() {
 	*x = ReplayBatch{}
-	mi := &file_twg_v1_twg_proto_msgTypes[69]
+	mi := &file_twg_v1_twg_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5963,7 +6094,7 @@ func (x *ReplayBatch) String() string {
 func (*ReplayBatch) ProtoMessage() {}
 
 func (x *ReplayBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[69]
+	mi := &file_twg_v1_twg_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5976,7 +6107,7 @@ func (x *ReplayBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayBatch.ProtoReflect.Descriptor instead.
 func (*ReplayBatch) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{69}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *ReplayBatch) GetSpans() []*Span {
@@ -6010,7 +6141,7 @@ type ReplayDone struct {
 
 func (x *ReplayDone) Reset() {
 	*x = ReplayDone{}
-	mi := &file_twg_v1_twg_proto_msgTypes[70]
+	mi := &file_twg_v1_twg_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6022,7 +6153,7 @@ func (x *ReplayDone) String() string {
 func (*ReplayDone) ProtoMessage() {}
 
 func (x *ReplayDone) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[70]
+	mi := &file_twg_v1_twg_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6035,7 +6166,7 @@ func (x *ReplayDone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayDone.ProtoReflect.Descriptor instead.
 func (*ReplayDone) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{70}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *ReplayDone) GetRead() []*Span {
@@ -6055,7 +6186,7 @@ type AcquireRequest struct {
 
 func (x *AcquireRequest) Reset() {
 	*x = AcquireRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[71]
+	mi := &file_twg_v1_twg_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6067,7 +6198,7 @@ func (x *AcquireRequest) String() string {
 func (*AcquireRequest) ProtoMessage() {}
 
 func (x *AcquireRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[71]
+	mi := &file_twg_v1_twg_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6080,7 +6211,7 @@ func (x *AcquireRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AcquireRequest.ProtoReflect.Descriptor instead.
 func (*AcquireRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{71}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *AcquireRequest) GetOwner() string {
@@ -6106,7 +6237,7 @@ type AcquireResponse struct {
 
 func (x *AcquireResponse) Reset() {
 	*x = AcquireResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[72]
+	mi := &file_twg_v1_twg_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6118,7 +6249,7 @@ func (x *AcquireResponse) String() string {
 func (*AcquireResponse) ProtoMessage() {}
 
 func (x *AcquireResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[72]
+	mi := &file_twg_v1_twg_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6131,7 +6262,7 @@ func (x *AcquireResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AcquireResponse.ProtoReflect.Descriptor instead.
 func (*AcquireResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{72}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *AcquireResponse) GetStreams() []*AcquiredEpoch {
@@ -6152,7 +6283,7 @@ type AcquiredEpoch struct {
 
 func (x *AcquiredEpoch) Reset() {
 	*x = AcquiredEpoch{}
-	mi := &file_twg_v1_twg_proto_msgTypes[73]
+	mi := &file_twg_v1_twg_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6164,7 +6295,7 @@ func (x *AcquiredEpoch) String() string {
 func (*AcquiredEpoch) ProtoMessage() {}
 
 func (x *AcquiredEpoch) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[73]
+	mi := &file_twg_v1_twg_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6177,7 +6308,7 @@ func (x *AcquiredEpoch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AcquiredEpoch.ProtoReflect.Descriptor instead.
 func (*AcquiredEpoch) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{73}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *AcquiredEpoch) GetStream() *Stream {
@@ -6211,7 +6342,7 @@ type CoverageRequest struct {
 
 func (x *CoverageRequest) Reset() {
 	*x = CoverageRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[74]
+	mi := &file_twg_v1_twg_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6223,7 +6354,7 @@ func (x *CoverageRequest) String() string {
 func (*CoverageRequest) ProtoMessage() {}
 
 func (x *CoverageRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[74]
+	mi := &file_twg_v1_twg_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6236,7 +6367,7 @@ func (x *CoverageRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageRequest.ProtoReflect.Descriptor instead.
 func (*CoverageRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{74}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *CoverageRequest) GetLane() string {
@@ -6253,6 +6384,50 @@ func (x *CoverageRequest) GetStreams() []*Stream {
 	return nil
 }
 
+type HeldRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Streams       []*Stream              `protobuf:"bytes,1,rep,name=streams,proto3" json:"streams,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HeldRequest) Reset() {
+	*x = HeldRequest{}
+	mi := &file_twg_v1_twg_proto_msgTypes[76]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HeldRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HeldRequest) ProtoMessage() {}
+
+func (x *HeldRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_twg_v1_twg_proto_msgTypes[76]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HeldRequest.ProtoReflect.Descriptor instead.
+func (*HeldRequest) Descriptor() ([]byte, []int) {
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{76}
+}
+
+func (x *HeldRequest) GetStreams() []*Stream {
+	if x != nil {
+		return x.Streams
+	}
+	return nil
+}
+
 type CoverageResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Streams       []*StreamCoverage      `protobuf:"bytes,1,rep,name=streams,proto3" json:"streams,omitempty"`
@@ -6262,7 +6437,7 @@ type CoverageResponse struct {
 
 func (x *CoverageResponse) Reset() {
 	*x = CoverageResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[75]
+	mi := &file_twg_v1_twg_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6274,7 +6449,7 @@ func (x *CoverageResponse) String() string {
 func (*CoverageResponse) ProtoMessage() {}
 
 func (x *CoverageResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[75]
+	mi := &file_twg_v1_twg_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6287,7 +6462,7 @@ func (x *CoverageResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageResponse.ProtoReflect.Descriptor instead.
 func (*CoverageResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{75}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *CoverageResponse) GetStreams() []*StreamCoverage {
@@ -6309,7 +6484,7 @@ type StreamCoverage struct {
 
 func (x *StreamCoverage) Reset() {
 	*x = StreamCoverage{}
-	mi := &file_twg_v1_twg_proto_msgTypes[76]
+	mi := &file_twg_v1_twg_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6321,7 +6496,7 @@ func (x *StreamCoverage) String() string {
 func (*StreamCoverage) ProtoMessage() {}
 
 func (x *StreamCoverage) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[76]
+	mi := &file_twg_v1_twg_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6334,7 +6509,7 @@ func (x *StreamCoverage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamCoverage.ProtoReflect.Descriptor instead.
 func (*StreamCoverage) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{76}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *StreamCoverage) GetStream() *Stream {
@@ -6374,7 +6549,7 @@ type CursorsRequest struct {
 
 func (x *CursorsRequest) Reset() {
 	*x = CursorsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[77]
+	mi := &file_twg_v1_twg_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6386,7 +6561,7 @@ func (x *CursorsRequest) String() string {
 func (*CursorsRequest) ProtoMessage() {}
 
 func (x *CursorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[77]
+	mi := &file_twg_v1_twg_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6399,7 +6574,7 @@ func (x *CursorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CursorsRequest.ProtoReflect.Descriptor instead.
 func (*CursorsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{77}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *CursorsRequest) GetStreams() []*Stream {
@@ -6418,7 +6593,7 @@ type CursorsResponse struct {
 
 func (x *CursorsResponse) Reset() {
 	*x = CursorsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[78]
+	mi := &file_twg_v1_twg_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6430,7 +6605,7 @@ func (x *CursorsResponse) String() string {
 func (*CursorsResponse) ProtoMessage() {}
 
 func (x *CursorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[78]
+	mi := &file_twg_v1_twg_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6443,7 +6618,7 @@ func (x *CursorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CursorsResponse.ProtoReflect.Descriptor instead.
 func (*CursorsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{78}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *CursorsResponse) GetCursors() []*Cursor {
@@ -6463,7 +6638,7 @@ type RecordRequest struct {
 
 func (x *RecordRequest) Reset() {
 	*x = RecordRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[79]
+	mi := &file_twg_v1_twg_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6475,7 +6650,7 @@ func (x *RecordRequest) String() string {
 func (*RecordRequest) ProtoMessage() {}
 
 func (x *RecordRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[79]
+	mi := &file_twg_v1_twg_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6488,7 +6663,7 @@ func (x *RecordRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordRequest.ProtoReflect.Descriptor instead.
 func (*RecordRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{79}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *RecordRequest) GetLane() string {
@@ -6523,7 +6698,7 @@ type CoverageRecord struct {
 
 func (x *CoverageRecord) Reset() {
 	*x = CoverageRecord{}
-	mi := &file_twg_v1_twg_proto_msgTypes[80]
+	mi := &file_twg_v1_twg_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6535,7 +6710,7 @@ func (x *CoverageRecord) String() string {
 func (*CoverageRecord) ProtoMessage() {}
 
 func (x *CoverageRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[80]
+	mi := &file_twg_v1_twg_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6548,7 +6723,7 @@ func (x *CoverageRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageRecord.ProtoReflect.Descriptor instead.
 func (*CoverageRecord) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{80}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *CoverageRecord) GetStream() *Stream {
@@ -6608,7 +6783,7 @@ type RecordResponse struct {
 
 func (x *RecordResponse) Reset() {
 	*x = RecordResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[81]
+	mi := &file_twg_v1_twg_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6620,7 +6795,7 @@ func (x *RecordResponse) String() string {
 func (*RecordResponse) ProtoMessage() {}
 
 func (x *RecordResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[81]
+	mi := &file_twg_v1_twg_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6633,7 +6808,7 @@ func (x *RecordResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordResponse.ProtoReflect.Descriptor instead.
 func (*RecordResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{81}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{83}
 }
 
 type FloorsRequest struct {
@@ -6646,7 +6821,7 @@ type FloorsRequest struct {
 
 func (x *FloorsRequest) Reset() {
 	*x = FloorsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[82]
+	mi := &file_twg_v1_twg_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6658,7 +6833,7 @@ func (x *FloorsRequest) String() string {
 func (*FloorsRequest) ProtoMessage() {}
 
 func (x *FloorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[82]
+	mi := &file_twg_v1_twg_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6671,7 +6846,7 @@ func (x *FloorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FloorsRequest.ProtoReflect.Descriptor instead.
 func (*FloorsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{82}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *FloorsRequest) GetLane() string {
@@ -6697,7 +6872,7 @@ type FloorsResponse struct {
 
 func (x *FloorsResponse) Reset() {
 	*x = FloorsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[83]
+	mi := &file_twg_v1_twg_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6709,7 +6884,7 @@ func (x *FloorsResponse) String() string {
 func (*FloorsResponse) ProtoMessage() {}
 
 func (x *FloorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[83]
+	mi := &file_twg_v1_twg_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6722,7 +6897,7 @@ func (x *FloorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FloorsResponse.ProtoReflect.Descriptor instead.
 func (*FloorsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{83}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *FloorsResponse) GetStreams() []*StreamFloors {
@@ -6743,7 +6918,7 @@ type StreamFloors struct {
 
 func (x *StreamFloors) Reset() {
 	*x = StreamFloors{}
-	mi := &file_twg_v1_twg_proto_msgTypes[84]
+	mi := &file_twg_v1_twg_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6755,7 +6930,7 @@ func (x *StreamFloors) String() string {
 func (*StreamFloors) ProtoMessage() {}
 
 func (x *StreamFloors) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[84]
+	mi := &file_twg_v1_twg_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6768,7 +6943,7 @@ func (x *StreamFloors) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamFloors.ProtoReflect.Descriptor instead.
 func (*StreamFloors) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{84}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *StreamFloors) GetStream() *Stream {
@@ -6814,7 +6989,7 @@ type RecoveryWindow struct {
 
 func (x *RecoveryWindow) Reset() {
 	*x = RecoveryWindow{}
-	mi := &file_twg_v1_twg_proto_msgTypes[85]
+	mi := &file_twg_v1_twg_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6826,7 +7001,7 @@ func (x *RecoveryWindow) String() string {
 func (*RecoveryWindow) ProtoMessage() {}
 
 func (x *RecoveryWindow) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[85]
+	mi := &file_twg_v1_twg_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6839,7 +7014,7 @@ func (x *RecoveryWindow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecoveryWindow.ProtoReflect.Descriptor instead.
 func (*RecoveryWindow) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{85}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *RecoveryWindow) GetId() uint64 {
@@ -6930,7 +7105,7 @@ type WindowsRequest struct {
 
 func (x *WindowsRequest) Reset() {
 	*x = WindowsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[86]
+	mi := &file_twg_v1_twg_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6942,7 +7117,7 @@ func (x *WindowsRequest) String() string {
 func (*WindowsRequest) ProtoMessage() {}
 
 func (x *WindowsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[86]
+	mi := &file_twg_v1_twg_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6955,7 +7130,7 @@ func (x *WindowsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WindowsRequest.ProtoReflect.Descriptor instead.
 func (*WindowsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{86}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *WindowsRequest) GetLane() string {
@@ -6981,7 +7156,7 @@ type WindowsResponse struct {
 
 func (x *WindowsResponse) Reset() {
 	*x = WindowsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[87]
+	mi := &file_twg_v1_twg_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6993,7 +7168,7 @@ func (x *WindowsResponse) String() string {
 func (*WindowsResponse) ProtoMessage() {}
 
 func (x *WindowsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[87]
+	mi := &file_twg_v1_twg_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7006,7 +7181,7 @@ func (x *WindowsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WindowsResponse.ProtoReflect.Descriptor instead.
 func (*WindowsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{87}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *WindowsResponse) GetWindows() []*RecoveryWindow {
@@ -7026,7 +7201,7 @@ type PlanWindowsRequest struct {
 
 func (x *PlanWindowsRequest) Reset() {
 	*x = PlanWindowsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[88]
+	mi := &file_twg_v1_twg_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7038,7 +7213,7 @@ func (x *PlanWindowsRequest) String() string {
 func (*PlanWindowsRequest) ProtoMessage() {}
 
 func (x *PlanWindowsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[88]
+	mi := &file_twg_v1_twg_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7051,7 +7226,7 @@ func (x *PlanWindowsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanWindowsRequest.ProtoReflect.Descriptor instead.
 func (*PlanWindowsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{88}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *PlanWindowsRequest) GetLane() string {
@@ -7078,7 +7253,7 @@ type PlanWindowsResponse struct {
 
 func (x *PlanWindowsResponse) Reset() {
 	*x = PlanWindowsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[89]
+	mi := &file_twg_v1_twg_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7090,7 +7265,7 @@ func (x *PlanWindowsResponse) String() string {
 func (*PlanWindowsResponse) ProtoMessage() {}
 
 func (x *PlanWindowsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[89]
+	mi := &file_twg_v1_twg_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7103,7 +7278,7 @@ func (x *PlanWindowsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanWindowsResponse.ProtoReflect.Descriptor instead.
 func (*PlanWindowsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{89}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *PlanWindowsResponse) GetInserted() []*RecoveryWindow {
@@ -7127,7 +7302,7 @@ type ClaimWindowRequest struct {
 
 func (x *ClaimWindowRequest) Reset() {
 	*x = ClaimWindowRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[90]
+	mi := &file_twg_v1_twg_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7139,7 +7314,7 @@ func (x *ClaimWindowRequest) String() string {
 func (*ClaimWindowRequest) ProtoMessage() {}
 
 func (x *ClaimWindowRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[90]
+	mi := &file_twg_v1_twg_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7152,7 +7327,7 @@ func (x *ClaimWindowRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimWindowRequest.ProtoReflect.Descriptor instead.
 func (*ClaimWindowRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{90}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *ClaimWindowRequest) GetLane() string {
@@ -7199,7 +7374,7 @@ type ClaimWindowResponse struct {
 
 func (x *ClaimWindowResponse) Reset() {
 	*x = ClaimWindowResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[91]
+	mi := &file_twg_v1_twg_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7211,7 +7386,7 @@ func (x *ClaimWindowResponse) String() string {
 func (*ClaimWindowResponse) ProtoMessage() {}
 
 func (x *ClaimWindowResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[91]
+	mi := &file_twg_v1_twg_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7224,7 +7399,7 @@ func (x *ClaimWindowResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimWindowResponse.ProtoReflect.Descriptor instead.
 func (*ClaimWindowResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{91}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *ClaimWindowResponse) GetWindow() *RecoveryWindow {
@@ -7245,7 +7420,7 @@ type RenewWindowRequest struct {
 
 func (x *RenewWindowRequest) Reset() {
 	*x = RenewWindowRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[92]
+	mi := &file_twg_v1_twg_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7257,7 +7432,7 @@ func (x *RenewWindowRequest) String() string {
 func (*RenewWindowRequest) ProtoMessage() {}
 
 func (x *RenewWindowRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[92]
+	mi := &file_twg_v1_twg_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7270,7 +7445,7 @@ func (x *RenewWindowRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewWindowRequest.ProtoReflect.Descriptor instead.
 func (*RenewWindowRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{92}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *RenewWindowRequest) GetId() uint64 {
@@ -7303,7 +7478,7 @@ type RenewWindowResponse struct {
 
 func (x *RenewWindowResponse) Reset() {
 	*x = RenewWindowResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[93]
+	mi := &file_twg_v1_twg_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7315,7 +7490,7 @@ func (x *RenewWindowResponse) String() string {
 func (*RenewWindowResponse) ProtoMessage() {}
 
 func (x *RenewWindowResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[93]
+	mi := &file_twg_v1_twg_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7328,7 +7503,7 @@ func (x *RenewWindowResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewWindowResponse.ProtoReflect.Descriptor instead.
 func (*RenewWindowResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{93}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *RenewWindowResponse) GetLeaseVersion() uint64 {
@@ -7354,7 +7529,7 @@ type CompleteWindowRequest struct {
 
 func (x *CompleteWindowRequest) Reset() {
 	*x = CompleteWindowRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[94]
+	mi := &file_twg_v1_twg_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7366,7 +7541,7 @@ func (x *CompleteWindowRequest) String() string {
 func (*CompleteWindowRequest) ProtoMessage() {}
 
 func (x *CompleteWindowRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[94]
+	mi := &file_twg_v1_twg_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7379,7 +7554,7 @@ func (x *CompleteWindowRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompleteWindowRequest.ProtoReflect.Descriptor instead.
 func (*CompleteWindowRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{94}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *CompleteWindowRequest) GetId() uint64 {
@@ -7425,7 +7600,7 @@ type CompleteWindowResponse struct {
 
 func (x *CompleteWindowResponse) Reset() {
 	*x = CompleteWindowResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[95]
+	mi := &file_twg_v1_twg_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7437,7 +7612,7 @@ func (x *CompleteWindowResponse) String() string {
 func (*CompleteWindowResponse) ProtoMessage() {}
 
 func (x *CompleteWindowResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[95]
+	mi := &file_twg_v1_twg_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7450,7 +7625,7 @@ func (x *CompleteWindowResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompleteWindowResponse.ProtoReflect.Descriptor instead.
 func (*CompleteWindowResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{95}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{97}
 }
 
 type StreamsRequest struct {
@@ -7461,7 +7636,7 @@ type StreamsRequest struct {
 
 func (x *StreamsRequest) Reset() {
 	*x = StreamsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[96]
+	mi := &file_twg_v1_twg_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7473,7 +7648,7 @@ func (x *StreamsRequest) String() string {
 func (*StreamsRequest) ProtoMessage() {}
 
 func (x *StreamsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[96]
+	mi := &file_twg_v1_twg_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7486,7 +7661,7 @@ func (x *StreamsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamsRequest.ProtoReflect.Descriptor instead.
 func (*StreamsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{96}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{98}
 }
 
 // Every stream that the store has an epoch or coverage of, in any lane.
@@ -7499,7 +7674,7 @@ type StreamsResponse struct {
 
 func (x *StreamsResponse) Reset() {
 	*x = StreamsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[97]
+	mi := &file_twg_v1_twg_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7511,7 +7686,7 @@ func (x *StreamsResponse) String() string {
 func (*StreamsResponse) ProtoMessage() {}
 
 func (x *StreamsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[97]
+	mi := &file_twg_v1_twg_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7524,7 +7699,7 @@ func (x *StreamsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamsResponse.ProtoReflect.Descriptor instead.
 func (*StreamsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{97}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *StreamsResponse) GetStreams() []*Stream {
@@ -7547,7 +7722,7 @@ type PruneRequest struct {
 
 func (x *PruneRequest) Reset() {
 	*x = PruneRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[98]
+	mi := &file_twg_v1_twg_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7559,7 +7734,7 @@ func (x *PruneRequest) String() string {
 func (*PruneRequest) ProtoMessage() {}
 
 func (x *PruneRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[98]
+	mi := &file_twg_v1_twg_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7572,7 +7747,7 @@ func (x *PruneRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PruneRequest.ProtoReflect.Descriptor instead.
 func (*PruneRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{98}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *PruneRequest) GetStreams() []*PruneStream {
@@ -7603,7 +7778,7 @@ type PruneStream struct {
 
 func (x *PruneStream) Reset() {
 	*x = PruneStream{}
-	mi := &file_twg_v1_twg_proto_msgTypes[99]
+	mi := &file_twg_v1_twg_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7615,7 +7790,7 @@ func (x *PruneStream) String() string {
 func (*PruneStream) ProtoMessage() {}
 
 func (x *PruneStream) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[99]
+	mi := &file_twg_v1_twg_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7628,7 +7803,7 @@ func (x *PruneStream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PruneStream.ProtoReflect.Descriptor instead.
 func (*PruneStream) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{99}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *PruneStream) GetStream() *Stream {
@@ -7661,7 +7836,7 @@ type PruneResponse struct {
 
 func (x *PruneResponse) Reset() {
 	*x = PruneResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[100]
+	mi := &file_twg_v1_twg_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7673,7 +7848,7 @@ func (x *PruneResponse) String() string {
 func (*PruneResponse) ProtoMessage() {}
 
 func (x *PruneResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[100]
+	mi := &file_twg_v1_twg_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7686,7 +7861,7 @@ func (x *PruneResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PruneResponse.ProtoReflect.Descriptor instead.
 func (*PruneResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{100}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *PruneResponse) GetStreams() []*PrunedStream {
@@ -7707,7 +7882,7 @@ type PrunedStream struct {
 
 func (x *PrunedStream) Reset() {
 	*x = PrunedStream{}
-	mi := &file_twg_v1_twg_proto_msgTypes[101]
+	mi := &file_twg_v1_twg_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7719,7 +7894,7 @@ func (x *PrunedStream) String() string {
 func (*PrunedStream) ProtoMessage() {}
 
 func (x *PrunedStream) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[101]
+	mi := &file_twg_v1_twg_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7732,7 +7907,7 @@ func (x *PrunedStream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrunedStream.ProtoReflect.Descriptor instead.
 func (*PrunedStream) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{101}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *PrunedStream) GetStream() *Stream {
@@ -7807,7 +7982,7 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x11ConfigureResponse\x128\n" +
 	"\fcapabilities\x18\x01 \x01(\v2\x14.twg.v1.CapabilitiesR\fcapabilities\x124\n" +
 	"\vdiagnostics\x18\x02 \x03(\v2\x12.twg.v1.DiagnosticR\vdiagnostics\x12\x1a\n" +
-	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\x90\x06\n" +
+	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\xdf\x06\n" +
 	"\fCapabilities\x122\n" +
 	"\bposition\x18\x01 \x01(\x0e2\x16.twg.v1.PositionRegimeR\bposition\x12&\n" +
 	"\x06origin\x18\x02 \x01(\x0e2\x0e.twg.v1.OriginR\x06origin\x12\x18\n" +
@@ -7837,7 +8012,14 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\bgives_up\x18\x14 \x03(\tR\agivesUp\x12%\n" +
 	"\x0fmax_file_age_ms\x18\x15 \x01(\x03R\fmaxFileAgeMs\x12\x18\n" +
 	"\aupserts\x18\x16 \x01(\bR\aupserts\x12#\n" +
-	"\rkeeps_refused\x18\x17 \x01(\bR\fkeepsRefused\"\x89\x01\n" +
+	"\rkeeps_refused\x18\x17 \x01(\bR\fkeepsRefused\x12\x18\n" +
+	"\awindows\x18( \x01(\bR\awindows\x123\n" +
+	"\vanswer_time\x18) \x01(\v2\x12.twg.v1.AnswerTimeR\n" +
+	"answerTime\"=\n" +
+	"\n" +
+	"AnswerTime\x12\x15\n" +
+	"\x06max_ms\x18\x01 \x01(\x03R\x05maxMs\x12\x18\n" +
+	"\asetting\x18\x02 \x01(\tR\asetting\"\x89\x01\n" +
 	"\x06Memory\x12\x1f\n" +
 	"\vusual_bytes\x18\x01 \x01(\x03R\n" +
 	"usualBytes\x12#\n" +
@@ -8054,13 +8236,14 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x04ping\x18\x06 \x01(\v2\f.twg.v1.PingH\x00R\x04ping\x12\"\n" +
 	"\x04pong\x18\a \x01(\v2\f.twg.v1.PongH\x00R\x04pong\x12+\n" +
 	"\aflushed\x18\b \x01(\v2\x0f.twg.v1.FlushedH\x00R\aflushedB\x05\n" +
-	"\x03msg\"\xb5\x01\n" +
+	"\x03msg\"\xd7\x01\n" +
 	"\bOpenSink\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x04R\asession\x12&\n" +
 	"\x06limits\x18\x02 \x01(\v2\x0e.twg.v1.LimitsR\x06limits\x12\x1a\n" +
 	"\bpipeline\x18\x03 \x01(\tR\bpipeline\x12\x14\n" +
 	"\x05owner\x18\x04 \x01(\tR\x05owner\x125\n" +
-	"\vgranularity\x18\x05 \x01(\x0e2\x13.twg.v1.GranularityR\vgranularity\"\xa1\x02\n" +
+	"\vgranularity\x18\x05 \x01(\x0e2\x13.twg.v1.GranularityR\vgranularity\x12 \n" +
+	"\x04role\x18( \x01(\x0e2\f.twg.v1.RoleR\x04role\"\xa1\x02\n" +
 	"\tSinkBatch\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x04R\asession\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\"\n" +
@@ -8153,7 +8336,9 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x0eprevious_owner\x18\x03 \x01(\tR\rpreviousOwner\"O\n" +
 	"\x0fCoverageRequest\x12\x12\n" +
 	"\x04lane\x18\x01 \x01(\tR\x04lane\x12(\n" +
-	"\astreams\x18\x02 \x03(\v2\x0e.twg.v1.StreamR\astreams\"D\n" +
+	"\astreams\x18\x02 \x03(\v2\x0e.twg.v1.StreamR\astreams\"7\n" +
+	"\vHeldRequest\x12(\n" +
+	"\astreams\x18\x01 \x03(\v2\x0e.twg.v1.StreamR\astreams\"D\n" +
 	"\x10CoverageResponse\x120\n" +
 	"\astreams\x18\x01 \x03(\v2\x16.twg.v1.StreamCoverageR\astreams\"\xb7\x01\n" +
 	"\x0eStreamCoverage\x12&\n" +
@@ -8297,7 +8482,11 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x1aTOPIC_PRESENCE_UNSPECIFIED\x10\x00\x12\x18\n" +
 	"\x14TOPIC_PRESENCE_THERE\x10\x01\x12\x1a\n" +
 	"\x16TOPIC_PRESENCE_PENDING\x10\x02\x12\x19\n" +
-	"\x15TOPIC_PRESENCE_ABSENT\x10\x03*Y\n" +
+	"\x15TOPIC_PRESENCE_ABSENT\x10\x03*A\n" +
+	"\x04Role\x12\x14\n" +
+	"\x10ROLE_UNSPECIFIED\x10\x00\x12\x0f\n" +
+	"\vROLE_GATING\x10\x01\x12\x12\n" +
+	"\x0eROLE_SECONDARY\x10\x02*Y\n" +
 	"\vGranularity\x12\x1b\n" +
 	"\x17GRANULARITY_UNSPECIFIED\x10\x00\x12\x15\n" +
 	"\x11GRANULARITY_BATCH\x10\x01\x12\x16\n" +
@@ -8324,10 +8513,11 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\bDescribe\x12\x17.twg.v1.DescribeRequest\x1a\x18.twg.v1.DescribeResponse\x12@\n" +
 	"\tConfigure\x12\x18.twg.v1.ConfigureRequest\x1a\x19.twg.v1.ConfigureResponse2?\n" +
 	"\x06Source\x125\n" +
-	"\x03Run\x12\x15.twg.v1.SourceCommand\x1a\x13.twg.v1.SourceEvent(\x010\x012\xb5\x01\n" +
+	"\x03Run\x12\x15.twg.v1.SourceCommand\x1a\x13.twg.v1.SourceEvent(\x010\x012\xec\x01\n" +
 	"\x04Sink\x121\n" +
 	"\x03Run\x12\x13.twg.v1.SinkCommand\x1a\x11.twg.v1.SinkEvent(\x010\x01\x126\n" +
-	"\x06Replay\x12\x15.twg.v1.ReplayRequest\x1a\x13.twg.v1.ReplayEvent0\x01\x12B\n" +
+	"\x06Replay\x12\x15.twg.v1.ReplayRequest\x1a\x13.twg.v1.ReplayEvent0\x01\x125\n" +
+	"\x04Held\x12\x13.twg.v1.HeldRequest\x1a\x18.twg.v1.CoverageResponse\x12B\n" +
 	"\vListRefused\x12\x1a.twg.v1.ListRefusedRequest\x1a\x15.twg.v1.RefusedRecord0\x012\x8d\x06\n" +
 	"\vOffsetStore\x12:\n" +
 	"\aAcquire\x12\x16.twg.v1.AcquireRequest\x1a\x17.twg.v1.AcquireResponse\x12=\n" +
@@ -8355,8 +8545,8 @@ func file_twg_v1_twg_proto_rawDescGZIP() []byte {
 	return file_twg_v1_twg_proto_rawDescData
 }
 
-var file_twg_v1_twg_proto_enumTypes = make([]protoimpl.EnumInfo, 13)
-var file_twg_v1_twg_proto_msgTypes = make([]protoimpl.MessageInfo, 102)
+var file_twg_v1_twg_proto_enumTypes = make([]protoimpl.EnumInfo, 14)
+var file_twg_v1_twg_proto_msgTypes = make([]protoimpl.MessageInfo, 104)
 var file_twg_v1_twg_proto_goTypes = []any{
 	(PluginKind)(0),                // 0: twg.v1.PluginKind
 	(PositionRegime)(0),            // 1: twg.v1.PositionRegime
@@ -8367,300 +8557,308 @@ var file_twg_v1_twg_proto_goTypes = []any{
 	(StartAt)(0),                   // 6: twg.v1.StartAt
 	(GapCause)(0),                  // 7: twg.v1.GapCause
 	(TopicPresence)(0),             // 8: twg.v1.TopicPresence
-	(Granularity)(0),               // 9: twg.v1.Granularity
-	(Shape)(0),                     // 10: twg.v1.Shape
-	(OutcomeKind)(0),               // 11: twg.v1.OutcomeKind
-	(WindowState)(0),               // 12: twg.v1.WindowState
-	(*DescribeRequest)(nil),        // 13: twg.v1.DescribeRequest
-	(*DescribeResponse)(nil),       // 14: twg.v1.DescribeResponse
-	(*Attribute)(nil),              // 15: twg.v1.Attribute
-	(*ConfigureRequest)(nil),       // 16: twg.v1.ConfigureRequest
-	(*Contract)(nil),               // 17: twg.v1.Contract
-	(*Column)(nil),                 // 18: twg.v1.Column
-	(*ColumnType)(nil),             // 19: twg.v1.ColumnType
-	(*ConfigureResponse)(nil),      // 20: twg.v1.ConfigureResponse
-	(*Capabilities)(nil),           // 21: twg.v1.Capabilities
-	(*Memory)(nil),                 // 22: twg.v1.Memory
-	(*Diagnostic)(nil),             // 23: twg.v1.Diagnostic
-	(*Stream)(nil),                 // 24: twg.v1.Stream
-	(*Epoch)(nil),                  // 25: twg.v1.Epoch
-	(*Span)(nil),                   // 26: twg.v1.Span
-	(*Cursor)(nil),                 // 27: twg.v1.Cursor
-	(*Interval)(nil),               // 28: twg.v1.Interval
-	(*VoidInterval)(nil),           // 29: twg.v1.VoidInterval
-	(*Error)(nil),                  // 30: twg.v1.Error
-	(*Limits)(nil),                 // 31: twg.v1.Limits
-	(*Ping)(nil),                   // 32: twg.v1.Ping
-	(*Pong)(nil),                   // 33: twg.v1.Pong
-	(*SourceCommand)(nil),          // 34: twg.v1.SourceCommand
-	(*SourceEvent)(nil),            // 35: twg.v1.SourceEvent
-	(*OpenSource)(nil),             // 36: twg.v1.OpenSource
-	(*Opened)(nil),                 // 37: twg.v1.Opened
-	(*Credit)(nil),                 // 38: twg.v1.Credit
-	(*SourceBatch)(nil),            // 39: twg.v1.SourceBatch
-	(*Assigned)(nil),               // 40: twg.v1.Assigned
-	(*Assignment)(nil),             // 41: twg.v1.Assignment
-	(*Resolve)(nil),                // 42: twg.v1.Resolve
-	(*Query)(nil),                  // 43: twg.v1.Query
-	(*Resolved)(nil),               // 44: twg.v1.Resolved
-	(*ResolvedPosition)(nil),       // 45: twg.v1.ResolvedPosition
-	(*Start)(nil),                  // 46: twg.v1.Start
-	(*StartRun)(nil),               // 47: twg.v1.StartRun
-	(*Started)(nil),                // 48: twg.v1.Started
-	(*Commit)(nil),                 // 49: twg.v1.Commit
-	(*Mark)(nil),                   // 50: twg.v1.Mark
-	(*Committed)(nil),              // 51: twg.v1.Committed
-	(*CommittedMark)(nil),          // 52: twg.v1.CommittedMark
-	(*Drop)(nil),                   // 53: twg.v1.Drop
-	(*Dropped)(nil),                // 54: twg.v1.Dropped
-	(*Revoking)(nil),               // 55: twg.v1.Revoking
-	(*Lost)(nil),                   // 56: twg.v1.Lost
-	(*Gap)(nil),                    // 57: twg.v1.Gap
-	(*Lag)(nil),                    // 58: twg.v1.Lag
-	(*TopicStates)(nil),            // 59: twg.v1.TopicStates
-	(*TopicState)(nil),             // 60: twg.v1.TopicState
-	(*StreamEnd)(nil),              // 61: twg.v1.StreamEnd
-	(*Ended)(nil),                  // 62: twg.v1.Ended
-	(*Stop)(nil),                   // 63: twg.v1.Stop
-	(*Stopped)(nil),                // 64: twg.v1.Stopped
-	(*SinkCommand)(nil),            // 65: twg.v1.SinkCommand
-	(*SinkEvent)(nil),              // 66: twg.v1.SinkEvent
-	(*OpenSink)(nil),               // 67: twg.v1.OpenSink
-	(*SinkBatch)(nil),              // 68: twg.v1.SinkBatch
-	(*Typed)(nil),                  // 69: twg.v1.Typed
-	(*TableRows)(nil),              // 70: twg.v1.TableRows
-	(*Refusal)(nil),                // 71: twg.v1.Refusal
-	(*ListRefusedRequest)(nil),     // 72: twg.v1.ListRefusedRequest
-	(*RefusedRecord)(nil),          // 73: twg.v1.RefusedRecord
-	(*RowRange)(nil),               // 74: twg.v1.RowRange
-	(*Flush)(nil),                  // 75: twg.v1.Flush
-	(*Flushed)(nil),                // 76: twg.v1.Flushed
-	(*Receipt)(nil),                // 77: twg.v1.Receipt
-	(*Outcome)(nil),                // 78: twg.v1.Outcome
-	(*RejectedRow)(nil),            // 79: twg.v1.RejectedRow
-	(*ReplayRequest)(nil),          // 80: twg.v1.ReplayRequest
-	(*ReplayEvent)(nil),            // 81: twg.v1.ReplayEvent
-	(*ReplayBatch)(nil),            // 82: twg.v1.ReplayBatch
-	(*ReplayDone)(nil),             // 83: twg.v1.ReplayDone
-	(*AcquireRequest)(nil),         // 84: twg.v1.AcquireRequest
-	(*AcquireResponse)(nil),        // 85: twg.v1.AcquireResponse
-	(*AcquiredEpoch)(nil),          // 86: twg.v1.AcquiredEpoch
-	(*CoverageRequest)(nil),        // 87: twg.v1.CoverageRequest
-	(*CoverageResponse)(nil),       // 88: twg.v1.CoverageResponse
-	(*StreamCoverage)(nil),         // 89: twg.v1.StreamCoverage
-	(*CursorsRequest)(nil),         // 90: twg.v1.CursorsRequest
-	(*CursorsResponse)(nil),        // 91: twg.v1.CursorsResponse
-	(*RecordRequest)(nil),          // 92: twg.v1.RecordRequest
-	(*CoverageRecord)(nil),         // 93: twg.v1.CoverageRecord
-	(*RecordResponse)(nil),         // 94: twg.v1.RecordResponse
-	(*FloorsRequest)(nil),          // 95: twg.v1.FloorsRequest
-	(*FloorsResponse)(nil),         // 96: twg.v1.FloorsResponse
-	(*StreamFloors)(nil),           // 97: twg.v1.StreamFloors
-	(*RecoveryWindow)(nil),         // 98: twg.v1.RecoveryWindow
-	(*WindowsRequest)(nil),         // 99: twg.v1.WindowsRequest
-	(*WindowsResponse)(nil),        // 100: twg.v1.WindowsResponse
-	(*PlanWindowsRequest)(nil),     // 101: twg.v1.PlanWindowsRequest
-	(*PlanWindowsResponse)(nil),    // 102: twg.v1.PlanWindowsResponse
-	(*ClaimWindowRequest)(nil),     // 103: twg.v1.ClaimWindowRequest
-	(*ClaimWindowResponse)(nil),    // 104: twg.v1.ClaimWindowResponse
-	(*RenewWindowRequest)(nil),     // 105: twg.v1.RenewWindowRequest
-	(*RenewWindowResponse)(nil),    // 106: twg.v1.RenewWindowResponse
-	(*CompleteWindowRequest)(nil),  // 107: twg.v1.CompleteWindowRequest
-	(*CompleteWindowResponse)(nil), // 108: twg.v1.CompleteWindowResponse
-	(*StreamsRequest)(nil),         // 109: twg.v1.StreamsRequest
-	(*StreamsResponse)(nil),        // 110: twg.v1.StreamsResponse
-	(*PruneRequest)(nil),           // 111: twg.v1.PruneRequest
-	(*PruneStream)(nil),            // 112: twg.v1.PruneStream
-	(*PruneResponse)(nil),          // 113: twg.v1.PruneResponse
-	(*PrunedStream)(nil),           // 114: twg.v1.PrunedStream
+	(Role)(0),                      // 9: twg.v1.Role
+	(Granularity)(0),               // 10: twg.v1.Granularity
+	(Shape)(0),                     // 11: twg.v1.Shape
+	(OutcomeKind)(0),               // 12: twg.v1.OutcomeKind
+	(WindowState)(0),               // 13: twg.v1.WindowState
+	(*DescribeRequest)(nil),        // 14: twg.v1.DescribeRequest
+	(*DescribeResponse)(nil),       // 15: twg.v1.DescribeResponse
+	(*Attribute)(nil),              // 16: twg.v1.Attribute
+	(*ConfigureRequest)(nil),       // 17: twg.v1.ConfigureRequest
+	(*Contract)(nil),               // 18: twg.v1.Contract
+	(*Column)(nil),                 // 19: twg.v1.Column
+	(*ColumnType)(nil),             // 20: twg.v1.ColumnType
+	(*ConfigureResponse)(nil),      // 21: twg.v1.ConfigureResponse
+	(*Capabilities)(nil),           // 22: twg.v1.Capabilities
+	(*AnswerTime)(nil),             // 23: twg.v1.AnswerTime
+	(*Memory)(nil),                 // 24: twg.v1.Memory
+	(*Diagnostic)(nil),             // 25: twg.v1.Diagnostic
+	(*Stream)(nil),                 // 26: twg.v1.Stream
+	(*Epoch)(nil),                  // 27: twg.v1.Epoch
+	(*Span)(nil),                   // 28: twg.v1.Span
+	(*Cursor)(nil),                 // 29: twg.v1.Cursor
+	(*Interval)(nil),               // 30: twg.v1.Interval
+	(*VoidInterval)(nil),           // 31: twg.v1.VoidInterval
+	(*Error)(nil),                  // 32: twg.v1.Error
+	(*Limits)(nil),                 // 33: twg.v1.Limits
+	(*Ping)(nil),                   // 34: twg.v1.Ping
+	(*Pong)(nil),                   // 35: twg.v1.Pong
+	(*SourceCommand)(nil),          // 36: twg.v1.SourceCommand
+	(*SourceEvent)(nil),            // 37: twg.v1.SourceEvent
+	(*OpenSource)(nil),             // 38: twg.v1.OpenSource
+	(*Opened)(nil),                 // 39: twg.v1.Opened
+	(*Credit)(nil),                 // 40: twg.v1.Credit
+	(*SourceBatch)(nil),            // 41: twg.v1.SourceBatch
+	(*Assigned)(nil),               // 42: twg.v1.Assigned
+	(*Assignment)(nil),             // 43: twg.v1.Assignment
+	(*Resolve)(nil),                // 44: twg.v1.Resolve
+	(*Query)(nil),                  // 45: twg.v1.Query
+	(*Resolved)(nil),               // 46: twg.v1.Resolved
+	(*ResolvedPosition)(nil),       // 47: twg.v1.ResolvedPosition
+	(*Start)(nil),                  // 48: twg.v1.Start
+	(*StartRun)(nil),               // 49: twg.v1.StartRun
+	(*Started)(nil),                // 50: twg.v1.Started
+	(*Commit)(nil),                 // 51: twg.v1.Commit
+	(*Mark)(nil),                   // 52: twg.v1.Mark
+	(*Committed)(nil),              // 53: twg.v1.Committed
+	(*CommittedMark)(nil),          // 54: twg.v1.CommittedMark
+	(*Drop)(nil),                   // 55: twg.v1.Drop
+	(*Dropped)(nil),                // 56: twg.v1.Dropped
+	(*Revoking)(nil),               // 57: twg.v1.Revoking
+	(*Lost)(nil),                   // 58: twg.v1.Lost
+	(*Gap)(nil),                    // 59: twg.v1.Gap
+	(*Lag)(nil),                    // 60: twg.v1.Lag
+	(*TopicStates)(nil),            // 61: twg.v1.TopicStates
+	(*TopicState)(nil),             // 62: twg.v1.TopicState
+	(*StreamEnd)(nil),              // 63: twg.v1.StreamEnd
+	(*Ended)(nil),                  // 64: twg.v1.Ended
+	(*Stop)(nil),                   // 65: twg.v1.Stop
+	(*Stopped)(nil),                // 66: twg.v1.Stopped
+	(*SinkCommand)(nil),            // 67: twg.v1.SinkCommand
+	(*SinkEvent)(nil),              // 68: twg.v1.SinkEvent
+	(*OpenSink)(nil),               // 69: twg.v1.OpenSink
+	(*SinkBatch)(nil),              // 70: twg.v1.SinkBatch
+	(*Typed)(nil),                  // 71: twg.v1.Typed
+	(*TableRows)(nil),              // 72: twg.v1.TableRows
+	(*Refusal)(nil),                // 73: twg.v1.Refusal
+	(*ListRefusedRequest)(nil),     // 74: twg.v1.ListRefusedRequest
+	(*RefusedRecord)(nil),          // 75: twg.v1.RefusedRecord
+	(*RowRange)(nil),               // 76: twg.v1.RowRange
+	(*Flush)(nil),                  // 77: twg.v1.Flush
+	(*Flushed)(nil),                // 78: twg.v1.Flushed
+	(*Receipt)(nil),                // 79: twg.v1.Receipt
+	(*Outcome)(nil),                // 80: twg.v1.Outcome
+	(*RejectedRow)(nil),            // 81: twg.v1.RejectedRow
+	(*ReplayRequest)(nil),          // 82: twg.v1.ReplayRequest
+	(*ReplayEvent)(nil),            // 83: twg.v1.ReplayEvent
+	(*ReplayBatch)(nil),            // 84: twg.v1.ReplayBatch
+	(*ReplayDone)(nil),             // 85: twg.v1.ReplayDone
+	(*AcquireRequest)(nil),         // 86: twg.v1.AcquireRequest
+	(*AcquireResponse)(nil),        // 87: twg.v1.AcquireResponse
+	(*AcquiredEpoch)(nil),          // 88: twg.v1.AcquiredEpoch
+	(*CoverageRequest)(nil),        // 89: twg.v1.CoverageRequest
+	(*HeldRequest)(nil),            // 90: twg.v1.HeldRequest
+	(*CoverageResponse)(nil),       // 91: twg.v1.CoverageResponse
+	(*StreamCoverage)(nil),         // 92: twg.v1.StreamCoverage
+	(*CursorsRequest)(nil),         // 93: twg.v1.CursorsRequest
+	(*CursorsResponse)(nil),        // 94: twg.v1.CursorsResponse
+	(*RecordRequest)(nil),          // 95: twg.v1.RecordRequest
+	(*CoverageRecord)(nil),         // 96: twg.v1.CoverageRecord
+	(*RecordResponse)(nil),         // 97: twg.v1.RecordResponse
+	(*FloorsRequest)(nil),          // 98: twg.v1.FloorsRequest
+	(*FloorsResponse)(nil),         // 99: twg.v1.FloorsResponse
+	(*StreamFloors)(nil),           // 100: twg.v1.StreamFloors
+	(*RecoveryWindow)(nil),         // 101: twg.v1.RecoveryWindow
+	(*WindowsRequest)(nil),         // 102: twg.v1.WindowsRequest
+	(*WindowsResponse)(nil),        // 103: twg.v1.WindowsResponse
+	(*PlanWindowsRequest)(nil),     // 104: twg.v1.PlanWindowsRequest
+	(*PlanWindowsResponse)(nil),    // 105: twg.v1.PlanWindowsResponse
+	(*ClaimWindowRequest)(nil),     // 106: twg.v1.ClaimWindowRequest
+	(*ClaimWindowResponse)(nil),    // 107: twg.v1.ClaimWindowResponse
+	(*RenewWindowRequest)(nil),     // 108: twg.v1.RenewWindowRequest
+	(*RenewWindowResponse)(nil),    // 109: twg.v1.RenewWindowResponse
+	(*CompleteWindowRequest)(nil),  // 110: twg.v1.CompleteWindowRequest
+	(*CompleteWindowResponse)(nil), // 111: twg.v1.CompleteWindowResponse
+	(*StreamsRequest)(nil),         // 112: twg.v1.StreamsRequest
+	(*StreamsResponse)(nil),        // 113: twg.v1.StreamsResponse
+	(*PruneRequest)(nil),           // 114: twg.v1.PruneRequest
+	(*PruneStream)(nil),            // 115: twg.v1.PruneStream
+	(*PruneResponse)(nil),          // 116: twg.v1.PruneResponse
+	(*PrunedStream)(nil),           // 117: twg.v1.PrunedStream
 }
 var file_twg_v1_twg_proto_depIdxs = []int32{
 	0,   // 0: twg.v1.DescribeResponse.kind:type_name -> twg.v1.PluginKind
-	15,  // 1: twg.v1.DescribeResponse.settings:type_name -> twg.v1.Attribute
-	17,  // 2: twg.v1.ConfigureRequest.contracts:type_name -> twg.v1.Contract
-	18,  // 3: twg.v1.Contract.columns:type_name -> twg.v1.Column
-	19,  // 4: twg.v1.Column.type:type_name -> twg.v1.ColumnType
-	19,  // 5: twg.v1.ColumnType.elem:type_name -> twg.v1.ColumnType
-	18,  // 6: twg.v1.ColumnType.fields:type_name -> twg.v1.Column
-	21,  // 7: twg.v1.ConfigureResponse.capabilities:type_name -> twg.v1.Capabilities
-	23,  // 8: twg.v1.ConfigureResponse.diagnostics:type_name -> twg.v1.Diagnostic
+	16,  // 1: twg.v1.DescribeResponse.settings:type_name -> twg.v1.Attribute
+	18,  // 2: twg.v1.ConfigureRequest.contracts:type_name -> twg.v1.Contract
+	19,  // 3: twg.v1.Contract.columns:type_name -> twg.v1.Column
+	20,  // 4: twg.v1.Column.type:type_name -> twg.v1.ColumnType
+	20,  // 5: twg.v1.ColumnType.elem:type_name -> twg.v1.ColumnType
+	19,  // 6: twg.v1.ColumnType.fields:type_name -> twg.v1.Column
+	22,  // 7: twg.v1.ConfigureResponse.capabilities:type_name -> twg.v1.Capabilities
+	25,  // 8: twg.v1.ConfigureResponse.diagnostics:type_name -> twg.v1.Diagnostic
 	1,   // 9: twg.v1.Capabilities.position:type_name -> twg.v1.PositionRegime
 	2,   // 10: twg.v1.Capabilities.origin:type_name -> twg.v1.Origin
-	22,  // 11: twg.v1.Capabilities.memory:type_name -> twg.v1.Memory
-	24,  // 12: twg.v1.Span.stream:type_name -> twg.v1.Stream
-	25,  // 13: twg.v1.Span.epoch:type_name -> twg.v1.Epoch
-	24,  // 14: twg.v1.Cursor.stream:type_name -> twg.v1.Stream
-	3,   // 15: twg.v1.VoidInterval.reason:type_name -> twg.v1.VoidReason
-	4,   // 16: twg.v1.Error.scope:type_name -> twg.v1.ErrorScope
-	5,   // 17: twg.v1.Error.kind:type_name -> twg.v1.ErrorKind
-	24,  // 18: twg.v1.Error.stream:type_name -> twg.v1.Stream
-	36,  // 19: twg.v1.SourceCommand.open:type_name -> twg.v1.OpenSource
-	38,  // 20: twg.v1.SourceCommand.credit:type_name -> twg.v1.Credit
-	46,  // 21: twg.v1.SourceCommand.start:type_name -> twg.v1.Start
-	49,  // 22: twg.v1.SourceCommand.commit:type_name -> twg.v1.Commit
-	53,  // 23: twg.v1.SourceCommand.drop:type_name -> twg.v1.Drop
-	42,  // 24: twg.v1.SourceCommand.resolve:type_name -> twg.v1.Resolve
-	63,  // 25: twg.v1.SourceCommand.stop:type_name -> twg.v1.Stop
-	32,  // 26: twg.v1.SourceCommand.ping:type_name -> twg.v1.Ping
-	33,  // 27: twg.v1.SourceCommand.pong:type_name -> twg.v1.Pong
-	37,  // 28: twg.v1.SourceEvent.opened:type_name -> twg.v1.Opened
-	39,  // 29: twg.v1.SourceEvent.batch:type_name -> twg.v1.SourceBatch
-	40,  // 30: twg.v1.SourceEvent.assigned:type_name -> twg.v1.Assigned
-	55,  // 31: twg.v1.SourceEvent.revoking:type_name -> twg.v1.Revoking
-	56,  // 32: twg.v1.SourceEvent.lost:type_name -> twg.v1.Lost
-	57,  // 33: twg.v1.SourceEvent.gap:type_name -> twg.v1.Gap
-	58,  // 34: twg.v1.SourceEvent.lag:type_name -> twg.v1.Lag
-	62,  // 35: twg.v1.SourceEvent.ended:type_name -> twg.v1.Ended
-	51,  // 36: twg.v1.SourceEvent.committed:type_name -> twg.v1.Committed
-	44,  // 37: twg.v1.SourceEvent.resolved:type_name -> twg.v1.Resolved
-	54,  // 38: twg.v1.SourceEvent.dropped:type_name -> twg.v1.Dropped
-	30,  // 39: twg.v1.SourceEvent.error:type_name -> twg.v1.Error
-	64,  // 40: twg.v1.SourceEvent.stopped:type_name -> twg.v1.Stopped
-	32,  // 41: twg.v1.SourceEvent.ping:type_name -> twg.v1.Ping
-	33,  // 42: twg.v1.SourceEvent.pong:type_name -> twg.v1.Pong
-	48,  // 43: twg.v1.SourceEvent.started:type_name -> twg.v1.Started
-	31,  // 44: twg.v1.OpenSource.limits:type_name -> twg.v1.Limits
-	26,  // 45: twg.v1.SourceBatch.spans:type_name -> twg.v1.Span
-	27,  // 46: twg.v1.SourceBatch.cursors:type_name -> twg.v1.Cursor
-	41,  // 47: twg.v1.Assigned.streams:type_name -> twg.v1.Assignment
-	24,  // 48: twg.v1.Assignment.stream:type_name -> twg.v1.Stream
-	6,   // 49: twg.v1.Assignment.initial:type_name -> twg.v1.StartAt
-	43,  // 50: twg.v1.Resolve.queries:type_name -> twg.v1.Query
-	24,  // 51: twg.v1.Query.stream:type_name -> twg.v1.Stream
-	6,   // 52: twg.v1.Query.at:type_name -> twg.v1.StartAt
-	45,  // 53: twg.v1.Resolved.positions:type_name -> twg.v1.ResolvedPosition
-	30,  // 54: twg.v1.Resolved.error:type_name -> twg.v1.Error
-	24,  // 55: twg.v1.ResolvedPosition.stream:type_name -> twg.v1.Stream
-	47,  // 56: twg.v1.Start.runs:type_name -> twg.v1.StartRun
-	24,  // 57: twg.v1.StartRun.stream:type_name -> twg.v1.Stream
-	25,  // 58: twg.v1.StartRun.epoch:type_name -> twg.v1.Epoch
-	24,  // 59: twg.v1.StartRun.known_as:type_name -> twg.v1.Stream
-	30,  // 60: twg.v1.Started.error:type_name -> twg.v1.Error
-	50,  // 61: twg.v1.Commit.marks:type_name -> twg.v1.Mark
-	24,  // 62: twg.v1.Mark.stream:type_name -> twg.v1.Stream
-	52,  // 63: twg.v1.Committed.marks:type_name -> twg.v1.CommittedMark
-	24,  // 64: twg.v1.CommittedMark.stream:type_name -> twg.v1.Stream
-	30,  // 65: twg.v1.CommittedMark.error:type_name -> twg.v1.Error
-	30,  // 66: twg.v1.Dropped.error:type_name -> twg.v1.Error
-	24,  // 67: twg.v1.Gap.stream:type_name -> twg.v1.Stream
-	7,   // 68: twg.v1.Gap.cause:type_name -> twg.v1.GapCause
-	61,  // 69: twg.v1.Lag.streams:type_name -> twg.v1.StreamEnd
-	59,  // 70: twg.v1.Lag.topics:type_name -> twg.v1.TopicStates
-	60,  // 71: twg.v1.TopicStates.topics:type_name -> twg.v1.TopicState
-	8,   // 72: twg.v1.TopicState.presence:type_name -> twg.v1.TopicPresence
-	24,  // 73: twg.v1.StreamEnd.stream:type_name -> twg.v1.Stream
-	67,  // 74: twg.v1.SinkCommand.open:type_name -> twg.v1.OpenSink
-	68,  // 75: twg.v1.SinkCommand.batch:type_name -> twg.v1.SinkBatch
-	75,  // 76: twg.v1.SinkCommand.flush:type_name -> twg.v1.Flush
-	63,  // 77: twg.v1.SinkCommand.stop:type_name -> twg.v1.Stop
-	32,  // 78: twg.v1.SinkCommand.ping:type_name -> twg.v1.Ping
-	33,  // 79: twg.v1.SinkCommand.pong:type_name -> twg.v1.Pong
-	37,  // 80: twg.v1.SinkEvent.opened:type_name -> twg.v1.Opened
-	38,  // 81: twg.v1.SinkEvent.credit:type_name -> twg.v1.Credit
-	77,  // 82: twg.v1.SinkEvent.receipt:type_name -> twg.v1.Receipt
-	30,  // 83: twg.v1.SinkEvent.error:type_name -> twg.v1.Error
-	64,  // 84: twg.v1.SinkEvent.stopped:type_name -> twg.v1.Stopped
-	32,  // 85: twg.v1.SinkEvent.ping:type_name -> twg.v1.Ping
-	33,  // 86: twg.v1.SinkEvent.pong:type_name -> twg.v1.Pong
-	76,  // 87: twg.v1.SinkEvent.flushed:type_name -> twg.v1.Flushed
-	31,  // 88: twg.v1.OpenSink.limits:type_name -> twg.v1.Limits
-	9,   // 89: twg.v1.OpenSink.granularity:type_name -> twg.v1.Granularity
-	26,  // 90: twg.v1.SinkBatch.spans:type_name -> twg.v1.Span
-	27,  // 91: twg.v1.SinkBatch.cursors:type_name -> twg.v1.Cursor
-	74,  // 92: twg.v1.SinkBatch.rows:type_name -> twg.v1.RowRange
-	10,  // 93: twg.v1.SinkBatch.shape:type_name -> twg.v1.Shape
-	69,  // 94: twg.v1.SinkBatch.typed:type_name -> twg.v1.Typed
-	70,  // 95: twg.v1.Typed.tables:type_name -> twg.v1.TableRows
-	71,  // 96: twg.v1.Typed.refused:type_name -> twg.v1.Refusal
-	78,  // 97: twg.v1.Receipt.outcomes:type_name -> twg.v1.Outcome
-	11,  // 98: twg.v1.Outcome.kind:type_name -> twg.v1.OutcomeKind
-	79,  // 99: twg.v1.Outcome.rejected:type_name -> twg.v1.RejectedRow
-	5,   // 100: twg.v1.RejectedRow.kind:type_name -> twg.v1.ErrorKind
-	24,  // 101: twg.v1.ReplayRequest.stream:type_name -> twg.v1.Stream
-	31,  // 102: twg.v1.ReplayRequest.limits:type_name -> twg.v1.Limits
-	82,  // 103: twg.v1.ReplayEvent.batch:type_name -> twg.v1.ReplayBatch
-	83,  // 104: twg.v1.ReplayEvent.done:type_name -> twg.v1.ReplayDone
-	30,  // 105: twg.v1.ReplayEvent.error:type_name -> twg.v1.Error
-	26,  // 106: twg.v1.ReplayBatch.spans:type_name -> twg.v1.Span
-	26,  // 107: twg.v1.ReplayDone.read:type_name -> twg.v1.Span
-	24,  // 108: twg.v1.AcquireRequest.streams:type_name -> twg.v1.Stream
-	86,  // 109: twg.v1.AcquireResponse.streams:type_name -> twg.v1.AcquiredEpoch
-	24,  // 110: twg.v1.AcquiredEpoch.stream:type_name -> twg.v1.Stream
-	25,  // 111: twg.v1.AcquiredEpoch.epoch:type_name -> twg.v1.Epoch
-	24,  // 112: twg.v1.CoverageRequest.streams:type_name -> twg.v1.Stream
-	89,  // 113: twg.v1.CoverageResponse.streams:type_name -> twg.v1.StreamCoverage
-	24,  // 114: twg.v1.StreamCoverage.stream:type_name -> twg.v1.Stream
-	28,  // 115: twg.v1.StreamCoverage.held:type_name -> twg.v1.Interval
-	29,  // 116: twg.v1.StreamCoverage.void:type_name -> twg.v1.VoidInterval
-	28,  // 117: twg.v1.StreamCoverage.set_aside:type_name -> twg.v1.Interval
-	24,  // 118: twg.v1.CursorsRequest.streams:type_name -> twg.v1.Stream
-	27,  // 119: twg.v1.CursorsResponse.cursors:type_name -> twg.v1.Cursor
-	93,  // 120: twg.v1.RecordRequest.records:type_name -> twg.v1.CoverageRecord
-	24,  // 121: twg.v1.CoverageRecord.stream:type_name -> twg.v1.Stream
-	25,  // 122: twg.v1.CoverageRecord.epoch:type_name -> twg.v1.Epoch
-	28,  // 123: twg.v1.CoverageRecord.held:type_name -> twg.v1.Interval
-	29,  // 124: twg.v1.CoverageRecord.void:type_name -> twg.v1.VoidInterval
-	28,  // 125: twg.v1.CoverageRecord.set_aside:type_name -> twg.v1.Interval
-	28,  // 126: twg.v1.CoverageRecord.lost:type_name -> twg.v1.Interval
-	24,  // 127: twg.v1.FloorsRequest.streams:type_name -> twg.v1.Stream
-	97,  // 128: twg.v1.FloorsResponse.streams:type_name -> twg.v1.StreamFloors
-	24,  // 129: twg.v1.StreamFloors.stream:type_name -> twg.v1.Stream
-	24,  // 130: twg.v1.RecoveryWindow.stream:type_name -> twg.v1.Stream
-	12,  // 131: twg.v1.RecoveryWindow.state:type_name -> twg.v1.WindowState
-	24,  // 132: twg.v1.WindowsRequest.streams:type_name -> twg.v1.Stream
-	98,  // 133: twg.v1.WindowsResponse.windows:type_name -> twg.v1.RecoveryWindow
-	98,  // 134: twg.v1.PlanWindowsRequest.windows:type_name -> twg.v1.RecoveryWindow
-	98,  // 135: twg.v1.PlanWindowsResponse.inserted:type_name -> twg.v1.RecoveryWindow
-	98,  // 136: twg.v1.ClaimWindowResponse.window:type_name -> twg.v1.RecoveryWindow
-	28,  // 137: twg.v1.CompleteWindowRequest.done:type_name -> twg.v1.Interval
-	12,  // 138: twg.v1.CompleteWindowRequest.state:type_name -> twg.v1.WindowState
-	28,  // 139: twg.v1.CompleteWindowRequest.unrecoverable:type_name -> twg.v1.Interval
-	24,  // 140: twg.v1.StreamsResponse.streams:type_name -> twg.v1.Stream
-	112, // 141: twg.v1.PruneRequest.streams:type_name -> twg.v1.PruneStream
-	24,  // 142: twg.v1.PruneStream.stream:type_name -> twg.v1.Stream
-	114, // 143: twg.v1.PruneResponse.streams:type_name -> twg.v1.PrunedStream
-	24,  // 144: twg.v1.PrunedStream.stream:type_name -> twg.v1.Stream
-	13,  // 145: twg.v1.Plugin.Describe:input_type -> twg.v1.DescribeRequest
-	16,  // 146: twg.v1.Plugin.Configure:input_type -> twg.v1.ConfigureRequest
-	34,  // 147: twg.v1.Source.Run:input_type -> twg.v1.SourceCommand
-	65,  // 148: twg.v1.Sink.Run:input_type -> twg.v1.SinkCommand
-	80,  // 149: twg.v1.Sink.Replay:input_type -> twg.v1.ReplayRequest
-	72,  // 150: twg.v1.Sink.ListRefused:input_type -> twg.v1.ListRefusedRequest
-	84,  // 151: twg.v1.OffsetStore.Acquire:input_type -> twg.v1.AcquireRequest
-	87,  // 152: twg.v1.OffsetStore.Coverage:input_type -> twg.v1.CoverageRequest
-	90,  // 153: twg.v1.OffsetStore.Cursors:input_type -> twg.v1.CursorsRequest
-	92,  // 154: twg.v1.OffsetStore.Record:input_type -> twg.v1.RecordRequest
-	95,  // 155: twg.v1.OffsetStore.Floors:input_type -> twg.v1.FloorsRequest
-	99,  // 156: twg.v1.OffsetStore.Windows:input_type -> twg.v1.WindowsRequest
-	101, // 157: twg.v1.OffsetStore.PlanWindows:input_type -> twg.v1.PlanWindowsRequest
-	103, // 158: twg.v1.OffsetStore.ClaimWindow:input_type -> twg.v1.ClaimWindowRequest
-	105, // 159: twg.v1.OffsetStore.RenewWindow:input_type -> twg.v1.RenewWindowRequest
-	107, // 160: twg.v1.OffsetStore.CompleteWindow:input_type -> twg.v1.CompleteWindowRequest
-	109, // 161: twg.v1.OffsetStore.Streams:input_type -> twg.v1.StreamsRequest
-	111, // 162: twg.v1.OffsetStore.Prune:input_type -> twg.v1.PruneRequest
-	14,  // 163: twg.v1.Plugin.Describe:output_type -> twg.v1.DescribeResponse
-	20,  // 164: twg.v1.Plugin.Configure:output_type -> twg.v1.ConfigureResponse
-	35,  // 165: twg.v1.Source.Run:output_type -> twg.v1.SourceEvent
-	66,  // 166: twg.v1.Sink.Run:output_type -> twg.v1.SinkEvent
-	81,  // 167: twg.v1.Sink.Replay:output_type -> twg.v1.ReplayEvent
-	73,  // 168: twg.v1.Sink.ListRefused:output_type -> twg.v1.RefusedRecord
-	85,  // 169: twg.v1.OffsetStore.Acquire:output_type -> twg.v1.AcquireResponse
-	88,  // 170: twg.v1.OffsetStore.Coverage:output_type -> twg.v1.CoverageResponse
-	91,  // 171: twg.v1.OffsetStore.Cursors:output_type -> twg.v1.CursorsResponse
-	94,  // 172: twg.v1.OffsetStore.Record:output_type -> twg.v1.RecordResponse
-	96,  // 173: twg.v1.OffsetStore.Floors:output_type -> twg.v1.FloorsResponse
-	100, // 174: twg.v1.OffsetStore.Windows:output_type -> twg.v1.WindowsResponse
-	102, // 175: twg.v1.OffsetStore.PlanWindows:output_type -> twg.v1.PlanWindowsResponse
-	104, // 176: twg.v1.OffsetStore.ClaimWindow:output_type -> twg.v1.ClaimWindowResponse
-	106, // 177: twg.v1.OffsetStore.RenewWindow:output_type -> twg.v1.RenewWindowResponse
-	108, // 178: twg.v1.OffsetStore.CompleteWindow:output_type -> twg.v1.CompleteWindowResponse
-	110, // 179: twg.v1.OffsetStore.Streams:output_type -> twg.v1.StreamsResponse
-	113, // 180: twg.v1.OffsetStore.Prune:output_type -> twg.v1.PruneResponse
-	163, // [163:181] is the sub-list for method output_type
-	145, // [145:163] is the sub-list for method input_type
-	145, // [145:145] is the sub-list for extension type_name
-	145, // [145:145] is the sub-list for extension extendee
-	0,   // [0:145] is the sub-list for field type_name
+	24,  // 11: twg.v1.Capabilities.memory:type_name -> twg.v1.Memory
+	23,  // 12: twg.v1.Capabilities.answer_time:type_name -> twg.v1.AnswerTime
+	26,  // 13: twg.v1.Span.stream:type_name -> twg.v1.Stream
+	27,  // 14: twg.v1.Span.epoch:type_name -> twg.v1.Epoch
+	26,  // 15: twg.v1.Cursor.stream:type_name -> twg.v1.Stream
+	3,   // 16: twg.v1.VoidInterval.reason:type_name -> twg.v1.VoidReason
+	4,   // 17: twg.v1.Error.scope:type_name -> twg.v1.ErrorScope
+	5,   // 18: twg.v1.Error.kind:type_name -> twg.v1.ErrorKind
+	26,  // 19: twg.v1.Error.stream:type_name -> twg.v1.Stream
+	38,  // 20: twg.v1.SourceCommand.open:type_name -> twg.v1.OpenSource
+	40,  // 21: twg.v1.SourceCommand.credit:type_name -> twg.v1.Credit
+	48,  // 22: twg.v1.SourceCommand.start:type_name -> twg.v1.Start
+	51,  // 23: twg.v1.SourceCommand.commit:type_name -> twg.v1.Commit
+	55,  // 24: twg.v1.SourceCommand.drop:type_name -> twg.v1.Drop
+	44,  // 25: twg.v1.SourceCommand.resolve:type_name -> twg.v1.Resolve
+	65,  // 26: twg.v1.SourceCommand.stop:type_name -> twg.v1.Stop
+	34,  // 27: twg.v1.SourceCommand.ping:type_name -> twg.v1.Ping
+	35,  // 28: twg.v1.SourceCommand.pong:type_name -> twg.v1.Pong
+	39,  // 29: twg.v1.SourceEvent.opened:type_name -> twg.v1.Opened
+	41,  // 30: twg.v1.SourceEvent.batch:type_name -> twg.v1.SourceBatch
+	42,  // 31: twg.v1.SourceEvent.assigned:type_name -> twg.v1.Assigned
+	57,  // 32: twg.v1.SourceEvent.revoking:type_name -> twg.v1.Revoking
+	58,  // 33: twg.v1.SourceEvent.lost:type_name -> twg.v1.Lost
+	59,  // 34: twg.v1.SourceEvent.gap:type_name -> twg.v1.Gap
+	60,  // 35: twg.v1.SourceEvent.lag:type_name -> twg.v1.Lag
+	64,  // 36: twg.v1.SourceEvent.ended:type_name -> twg.v1.Ended
+	53,  // 37: twg.v1.SourceEvent.committed:type_name -> twg.v1.Committed
+	46,  // 38: twg.v1.SourceEvent.resolved:type_name -> twg.v1.Resolved
+	56,  // 39: twg.v1.SourceEvent.dropped:type_name -> twg.v1.Dropped
+	32,  // 40: twg.v1.SourceEvent.error:type_name -> twg.v1.Error
+	66,  // 41: twg.v1.SourceEvent.stopped:type_name -> twg.v1.Stopped
+	34,  // 42: twg.v1.SourceEvent.ping:type_name -> twg.v1.Ping
+	35,  // 43: twg.v1.SourceEvent.pong:type_name -> twg.v1.Pong
+	50,  // 44: twg.v1.SourceEvent.started:type_name -> twg.v1.Started
+	33,  // 45: twg.v1.OpenSource.limits:type_name -> twg.v1.Limits
+	28,  // 46: twg.v1.SourceBatch.spans:type_name -> twg.v1.Span
+	29,  // 47: twg.v1.SourceBatch.cursors:type_name -> twg.v1.Cursor
+	43,  // 48: twg.v1.Assigned.streams:type_name -> twg.v1.Assignment
+	26,  // 49: twg.v1.Assignment.stream:type_name -> twg.v1.Stream
+	6,   // 50: twg.v1.Assignment.initial:type_name -> twg.v1.StartAt
+	45,  // 51: twg.v1.Resolve.queries:type_name -> twg.v1.Query
+	26,  // 52: twg.v1.Query.stream:type_name -> twg.v1.Stream
+	6,   // 53: twg.v1.Query.at:type_name -> twg.v1.StartAt
+	47,  // 54: twg.v1.Resolved.positions:type_name -> twg.v1.ResolvedPosition
+	32,  // 55: twg.v1.Resolved.error:type_name -> twg.v1.Error
+	26,  // 56: twg.v1.ResolvedPosition.stream:type_name -> twg.v1.Stream
+	49,  // 57: twg.v1.Start.runs:type_name -> twg.v1.StartRun
+	26,  // 58: twg.v1.StartRun.stream:type_name -> twg.v1.Stream
+	27,  // 59: twg.v1.StartRun.epoch:type_name -> twg.v1.Epoch
+	26,  // 60: twg.v1.StartRun.known_as:type_name -> twg.v1.Stream
+	32,  // 61: twg.v1.Started.error:type_name -> twg.v1.Error
+	52,  // 62: twg.v1.Commit.marks:type_name -> twg.v1.Mark
+	26,  // 63: twg.v1.Mark.stream:type_name -> twg.v1.Stream
+	54,  // 64: twg.v1.Committed.marks:type_name -> twg.v1.CommittedMark
+	26,  // 65: twg.v1.CommittedMark.stream:type_name -> twg.v1.Stream
+	32,  // 66: twg.v1.CommittedMark.error:type_name -> twg.v1.Error
+	32,  // 67: twg.v1.Dropped.error:type_name -> twg.v1.Error
+	26,  // 68: twg.v1.Gap.stream:type_name -> twg.v1.Stream
+	7,   // 69: twg.v1.Gap.cause:type_name -> twg.v1.GapCause
+	63,  // 70: twg.v1.Lag.streams:type_name -> twg.v1.StreamEnd
+	61,  // 71: twg.v1.Lag.topics:type_name -> twg.v1.TopicStates
+	62,  // 72: twg.v1.TopicStates.topics:type_name -> twg.v1.TopicState
+	8,   // 73: twg.v1.TopicState.presence:type_name -> twg.v1.TopicPresence
+	26,  // 74: twg.v1.StreamEnd.stream:type_name -> twg.v1.Stream
+	69,  // 75: twg.v1.SinkCommand.open:type_name -> twg.v1.OpenSink
+	70,  // 76: twg.v1.SinkCommand.batch:type_name -> twg.v1.SinkBatch
+	77,  // 77: twg.v1.SinkCommand.flush:type_name -> twg.v1.Flush
+	65,  // 78: twg.v1.SinkCommand.stop:type_name -> twg.v1.Stop
+	34,  // 79: twg.v1.SinkCommand.ping:type_name -> twg.v1.Ping
+	35,  // 80: twg.v1.SinkCommand.pong:type_name -> twg.v1.Pong
+	39,  // 81: twg.v1.SinkEvent.opened:type_name -> twg.v1.Opened
+	40,  // 82: twg.v1.SinkEvent.credit:type_name -> twg.v1.Credit
+	79,  // 83: twg.v1.SinkEvent.receipt:type_name -> twg.v1.Receipt
+	32,  // 84: twg.v1.SinkEvent.error:type_name -> twg.v1.Error
+	66,  // 85: twg.v1.SinkEvent.stopped:type_name -> twg.v1.Stopped
+	34,  // 86: twg.v1.SinkEvent.ping:type_name -> twg.v1.Ping
+	35,  // 87: twg.v1.SinkEvent.pong:type_name -> twg.v1.Pong
+	78,  // 88: twg.v1.SinkEvent.flushed:type_name -> twg.v1.Flushed
+	33,  // 89: twg.v1.OpenSink.limits:type_name -> twg.v1.Limits
+	10,  // 90: twg.v1.OpenSink.granularity:type_name -> twg.v1.Granularity
+	9,   // 91: twg.v1.OpenSink.role:type_name -> twg.v1.Role
+	28,  // 92: twg.v1.SinkBatch.spans:type_name -> twg.v1.Span
+	29,  // 93: twg.v1.SinkBatch.cursors:type_name -> twg.v1.Cursor
+	76,  // 94: twg.v1.SinkBatch.rows:type_name -> twg.v1.RowRange
+	11,  // 95: twg.v1.SinkBatch.shape:type_name -> twg.v1.Shape
+	71,  // 96: twg.v1.SinkBatch.typed:type_name -> twg.v1.Typed
+	72,  // 97: twg.v1.Typed.tables:type_name -> twg.v1.TableRows
+	73,  // 98: twg.v1.Typed.refused:type_name -> twg.v1.Refusal
+	80,  // 99: twg.v1.Receipt.outcomes:type_name -> twg.v1.Outcome
+	12,  // 100: twg.v1.Outcome.kind:type_name -> twg.v1.OutcomeKind
+	81,  // 101: twg.v1.Outcome.rejected:type_name -> twg.v1.RejectedRow
+	5,   // 102: twg.v1.RejectedRow.kind:type_name -> twg.v1.ErrorKind
+	26,  // 103: twg.v1.ReplayRequest.stream:type_name -> twg.v1.Stream
+	33,  // 104: twg.v1.ReplayRequest.limits:type_name -> twg.v1.Limits
+	84,  // 105: twg.v1.ReplayEvent.batch:type_name -> twg.v1.ReplayBatch
+	85,  // 106: twg.v1.ReplayEvent.done:type_name -> twg.v1.ReplayDone
+	32,  // 107: twg.v1.ReplayEvent.error:type_name -> twg.v1.Error
+	28,  // 108: twg.v1.ReplayBatch.spans:type_name -> twg.v1.Span
+	28,  // 109: twg.v1.ReplayDone.read:type_name -> twg.v1.Span
+	26,  // 110: twg.v1.AcquireRequest.streams:type_name -> twg.v1.Stream
+	88,  // 111: twg.v1.AcquireResponse.streams:type_name -> twg.v1.AcquiredEpoch
+	26,  // 112: twg.v1.AcquiredEpoch.stream:type_name -> twg.v1.Stream
+	27,  // 113: twg.v1.AcquiredEpoch.epoch:type_name -> twg.v1.Epoch
+	26,  // 114: twg.v1.CoverageRequest.streams:type_name -> twg.v1.Stream
+	26,  // 115: twg.v1.HeldRequest.streams:type_name -> twg.v1.Stream
+	92,  // 116: twg.v1.CoverageResponse.streams:type_name -> twg.v1.StreamCoverage
+	26,  // 117: twg.v1.StreamCoverage.stream:type_name -> twg.v1.Stream
+	30,  // 118: twg.v1.StreamCoverage.held:type_name -> twg.v1.Interval
+	31,  // 119: twg.v1.StreamCoverage.void:type_name -> twg.v1.VoidInterval
+	30,  // 120: twg.v1.StreamCoverage.set_aside:type_name -> twg.v1.Interval
+	26,  // 121: twg.v1.CursorsRequest.streams:type_name -> twg.v1.Stream
+	29,  // 122: twg.v1.CursorsResponse.cursors:type_name -> twg.v1.Cursor
+	96,  // 123: twg.v1.RecordRequest.records:type_name -> twg.v1.CoverageRecord
+	26,  // 124: twg.v1.CoverageRecord.stream:type_name -> twg.v1.Stream
+	27,  // 125: twg.v1.CoverageRecord.epoch:type_name -> twg.v1.Epoch
+	30,  // 126: twg.v1.CoverageRecord.held:type_name -> twg.v1.Interval
+	31,  // 127: twg.v1.CoverageRecord.void:type_name -> twg.v1.VoidInterval
+	30,  // 128: twg.v1.CoverageRecord.set_aside:type_name -> twg.v1.Interval
+	30,  // 129: twg.v1.CoverageRecord.lost:type_name -> twg.v1.Interval
+	26,  // 130: twg.v1.FloorsRequest.streams:type_name -> twg.v1.Stream
+	100, // 131: twg.v1.FloorsResponse.streams:type_name -> twg.v1.StreamFloors
+	26,  // 132: twg.v1.StreamFloors.stream:type_name -> twg.v1.Stream
+	26,  // 133: twg.v1.RecoveryWindow.stream:type_name -> twg.v1.Stream
+	13,  // 134: twg.v1.RecoveryWindow.state:type_name -> twg.v1.WindowState
+	26,  // 135: twg.v1.WindowsRequest.streams:type_name -> twg.v1.Stream
+	101, // 136: twg.v1.WindowsResponse.windows:type_name -> twg.v1.RecoveryWindow
+	101, // 137: twg.v1.PlanWindowsRequest.windows:type_name -> twg.v1.RecoveryWindow
+	101, // 138: twg.v1.PlanWindowsResponse.inserted:type_name -> twg.v1.RecoveryWindow
+	101, // 139: twg.v1.ClaimWindowResponse.window:type_name -> twg.v1.RecoveryWindow
+	30,  // 140: twg.v1.CompleteWindowRequest.done:type_name -> twg.v1.Interval
+	13,  // 141: twg.v1.CompleteWindowRequest.state:type_name -> twg.v1.WindowState
+	30,  // 142: twg.v1.CompleteWindowRequest.unrecoverable:type_name -> twg.v1.Interval
+	26,  // 143: twg.v1.StreamsResponse.streams:type_name -> twg.v1.Stream
+	115, // 144: twg.v1.PruneRequest.streams:type_name -> twg.v1.PruneStream
+	26,  // 145: twg.v1.PruneStream.stream:type_name -> twg.v1.Stream
+	117, // 146: twg.v1.PruneResponse.streams:type_name -> twg.v1.PrunedStream
+	26,  // 147: twg.v1.PrunedStream.stream:type_name -> twg.v1.Stream
+	14,  // 148: twg.v1.Plugin.Describe:input_type -> twg.v1.DescribeRequest
+	17,  // 149: twg.v1.Plugin.Configure:input_type -> twg.v1.ConfigureRequest
+	36,  // 150: twg.v1.Source.Run:input_type -> twg.v1.SourceCommand
+	67,  // 151: twg.v1.Sink.Run:input_type -> twg.v1.SinkCommand
+	82,  // 152: twg.v1.Sink.Replay:input_type -> twg.v1.ReplayRequest
+	90,  // 153: twg.v1.Sink.Held:input_type -> twg.v1.HeldRequest
+	74,  // 154: twg.v1.Sink.ListRefused:input_type -> twg.v1.ListRefusedRequest
+	86,  // 155: twg.v1.OffsetStore.Acquire:input_type -> twg.v1.AcquireRequest
+	89,  // 156: twg.v1.OffsetStore.Coverage:input_type -> twg.v1.CoverageRequest
+	93,  // 157: twg.v1.OffsetStore.Cursors:input_type -> twg.v1.CursorsRequest
+	95,  // 158: twg.v1.OffsetStore.Record:input_type -> twg.v1.RecordRequest
+	98,  // 159: twg.v1.OffsetStore.Floors:input_type -> twg.v1.FloorsRequest
+	102, // 160: twg.v1.OffsetStore.Windows:input_type -> twg.v1.WindowsRequest
+	104, // 161: twg.v1.OffsetStore.PlanWindows:input_type -> twg.v1.PlanWindowsRequest
+	106, // 162: twg.v1.OffsetStore.ClaimWindow:input_type -> twg.v1.ClaimWindowRequest
+	108, // 163: twg.v1.OffsetStore.RenewWindow:input_type -> twg.v1.RenewWindowRequest
+	110, // 164: twg.v1.OffsetStore.CompleteWindow:input_type -> twg.v1.CompleteWindowRequest
+	112, // 165: twg.v1.OffsetStore.Streams:input_type -> twg.v1.StreamsRequest
+	114, // 166: twg.v1.OffsetStore.Prune:input_type -> twg.v1.PruneRequest
+	15,  // 167: twg.v1.Plugin.Describe:output_type -> twg.v1.DescribeResponse
+	21,  // 168: twg.v1.Plugin.Configure:output_type -> twg.v1.ConfigureResponse
+	37,  // 169: twg.v1.Source.Run:output_type -> twg.v1.SourceEvent
+	68,  // 170: twg.v1.Sink.Run:output_type -> twg.v1.SinkEvent
+	83,  // 171: twg.v1.Sink.Replay:output_type -> twg.v1.ReplayEvent
+	91,  // 172: twg.v1.Sink.Held:output_type -> twg.v1.CoverageResponse
+	75,  // 173: twg.v1.Sink.ListRefused:output_type -> twg.v1.RefusedRecord
+	87,  // 174: twg.v1.OffsetStore.Acquire:output_type -> twg.v1.AcquireResponse
+	91,  // 175: twg.v1.OffsetStore.Coverage:output_type -> twg.v1.CoverageResponse
+	94,  // 176: twg.v1.OffsetStore.Cursors:output_type -> twg.v1.CursorsResponse
+	97,  // 177: twg.v1.OffsetStore.Record:output_type -> twg.v1.RecordResponse
+	99,  // 178: twg.v1.OffsetStore.Floors:output_type -> twg.v1.FloorsResponse
+	103, // 179: twg.v1.OffsetStore.Windows:output_type -> twg.v1.WindowsResponse
+	105, // 180: twg.v1.OffsetStore.PlanWindows:output_type -> twg.v1.PlanWindowsResponse
+	107, // 181: twg.v1.OffsetStore.ClaimWindow:output_type -> twg.v1.ClaimWindowResponse
+	109, // 182: twg.v1.OffsetStore.RenewWindow:output_type -> twg.v1.RenewWindowResponse
+	111, // 183: twg.v1.OffsetStore.CompleteWindow:output_type -> twg.v1.CompleteWindowResponse
+	113, // 184: twg.v1.OffsetStore.Streams:output_type -> twg.v1.StreamsResponse
+	116, // 185: twg.v1.OffsetStore.Prune:output_type -> twg.v1.PruneResponse
+	167, // [167:186] is the sub-list for method output_type
+	148, // [148:167] is the sub-list for method input_type
+	148, // [148:148] is the sub-list for extension type_name
+	148, // [148:148] is the sub-list for extension extendee
+	0,   // [0:148] is the sub-list for field type_name
 }
 
 func init() { file_twg_v1_twg_proto_init() }
@@ -8668,7 +8866,7 @@ func file_twg_v1_twg_proto_init() {
 	if File_twg_v1_twg_proto != nil {
 		return
 	}
-	file_twg_v1_twg_proto_msgTypes[21].OneofWrappers = []any{
+	file_twg_v1_twg_proto_msgTypes[22].OneofWrappers = []any{
 		(*SourceCommand_Open)(nil),
 		(*SourceCommand_Credit)(nil),
 		(*SourceCommand_Start)(nil),
@@ -8679,7 +8877,7 @@ func file_twg_v1_twg_proto_init() {
 		(*SourceCommand_Ping)(nil),
 		(*SourceCommand_Pong)(nil),
 	}
-	file_twg_v1_twg_proto_msgTypes[22].OneofWrappers = []any{
+	file_twg_v1_twg_proto_msgTypes[23].OneofWrappers = []any{
 		(*SourceEvent_Opened)(nil),
 		(*SourceEvent_Batch)(nil),
 		(*SourceEvent_Assigned)(nil),
@@ -8697,7 +8895,7 @@ func file_twg_v1_twg_proto_init() {
 		(*SourceEvent_Pong)(nil),
 		(*SourceEvent_Started)(nil),
 	}
-	file_twg_v1_twg_proto_msgTypes[52].OneofWrappers = []any{
+	file_twg_v1_twg_proto_msgTypes[53].OneofWrappers = []any{
 		(*SinkCommand_Open)(nil),
 		(*SinkCommand_Batch)(nil),
 		(*SinkCommand_Flush)(nil),
@@ -8705,7 +8903,7 @@ func file_twg_v1_twg_proto_init() {
 		(*SinkCommand_Ping)(nil),
 		(*SinkCommand_Pong)(nil),
 	}
-	file_twg_v1_twg_proto_msgTypes[53].OneofWrappers = []any{
+	file_twg_v1_twg_proto_msgTypes[54].OneofWrappers = []any{
 		(*SinkEvent_Opened)(nil),
 		(*SinkEvent_Credit)(nil),
 		(*SinkEvent_Receipt)(nil),
@@ -8715,7 +8913,7 @@ func file_twg_v1_twg_proto_init() {
 		(*SinkEvent_Pong)(nil),
 		(*SinkEvent_Flushed)(nil),
 	}
-	file_twg_v1_twg_proto_msgTypes[68].OneofWrappers = []any{
+	file_twg_v1_twg_proto_msgTypes[69].OneofWrappers = []any{
 		(*ReplayEvent_Batch)(nil),
 		(*ReplayEvent_Done)(nil),
 		(*ReplayEvent_Error)(nil),
@@ -8725,8 +8923,8 @@ func file_twg_v1_twg_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_twg_v1_twg_proto_rawDesc), len(file_twg_v1_twg_proto_rawDesc)),
-			NumEnums:      13,
-			NumMessages:   102,
+			NumEnums:      14,
+			NumMessages:   104,
 			NumExtensions: 0,
 			NumServices:   4,
 		},

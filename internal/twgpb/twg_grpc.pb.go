@@ -284,6 +284,7 @@ var Source_ServiceDesc = grpc.ServiceDesc{
 const (
 	Sink_Run_FullMethodName         = "/twg.v1.Sink/Run"
 	Sink_Replay_FullMethodName      = "/twg.v1.Sink/Replay"
+	Sink_Held_FullMethodName        = "/twg.v1.Sink/Held"
 	Sink_ListRefused_FullMethodName = "/twg.v1.Sink/ListRefused"
 )
 
@@ -296,6 +297,8 @@ type SinkClient interface {
 	Run(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[SinkCommand, SinkEvent], error)
 	// Only with capability replayable.
 	Replay(ctx context.Context, in *ReplayRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ReplayEvent], error)
+	// What the target holds now. Only with feature "roles" and capability own_coverage.
+	Held(ctx context.Context, in *HeldRequest, opts ...grpc.CallOption) (*CoverageResponse, error)
 	// Only with capability keeps_refused. It may run beside a session.
 	ListRefused(ctx context.Context, in *ListRefusedRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[RefusedRecord], error)
 }
@@ -340,6 +343,16 @@ func (c *sinkClient) Replay(ctx context.Context, in *ReplayRequest, opts ...grpc
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Sink_ReplayClient = grpc.ServerStreamingClient[ReplayEvent]
 
+func (c *sinkClient) Held(ctx context.Context, in *HeldRequest, opts ...grpc.CallOption) (*CoverageResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(CoverageResponse)
+	err := c.cc.Invoke(ctx, Sink_Held_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *sinkClient) ListRefused(ctx context.Context, in *ListRefusedRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[RefusedRecord], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	stream, err := c.cc.NewStream(ctx, &Sink_ServiceDesc.Streams[2], Sink_ListRefused_FullMethodName, cOpts...)
@@ -368,6 +381,8 @@ type SinkServer interface {
 	Run(grpc.BidiStreamingServer[SinkCommand, SinkEvent]) error
 	// Only with capability replayable.
 	Replay(*ReplayRequest, grpc.ServerStreamingServer[ReplayEvent]) error
+	// What the target holds now. Only with feature "roles" and capability own_coverage.
+	Held(context.Context, *HeldRequest) (*CoverageResponse, error)
 	// Only with capability keeps_refused. It may run beside a session.
 	ListRefused(*ListRefusedRequest, grpc.ServerStreamingServer[RefusedRecord]) error
 	mustEmbedUnimplementedSinkServer()
@@ -385,6 +400,9 @@ func (UnimplementedSinkServer) Run(grpc.BidiStreamingServer[SinkCommand, SinkEve
 }
 func (UnimplementedSinkServer) Replay(*ReplayRequest, grpc.ServerStreamingServer[ReplayEvent]) error {
 	return status.Error(codes.Unimplemented, "method Replay not implemented")
+}
+func (UnimplementedSinkServer) Held(context.Context, *HeldRequest) (*CoverageResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Held not implemented")
 }
 func (UnimplementedSinkServer) ListRefused(*ListRefusedRequest, grpc.ServerStreamingServer[RefusedRecord]) error {
 	return status.Error(codes.Unimplemented, "method ListRefused not implemented")
@@ -428,6 +446,24 @@ func _Sink_Replay_Handler(srv interface{}, stream grpc.ServerStream) error {
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Sink_ReplayServer = grpc.ServerStreamingServer[ReplayEvent]
 
+func _Sink_Held_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(HeldRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(SinkServer).Held(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Sink_Held_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(SinkServer).Held(ctx, req.(*HeldRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Sink_ListRefused_Handler(srv interface{}, stream grpc.ServerStream) error {
 	m := new(ListRefusedRequest)
 	if err := stream.RecvMsg(m); err != nil {
@@ -445,7 +481,12 @@ type Sink_ListRefusedServer = grpc.ServerStreamingServer[RefusedRecord]
 var Sink_ServiceDesc = grpc.ServiceDesc{
 	ServiceName: "twg.v1.Sink",
 	HandlerType: (*SinkServer)(nil),
-	Methods:     []grpc.MethodDesc{},
+	Methods: []grpc.MethodDesc{
+		{
+			MethodName: "Held",
+			Handler:    _Sink_Held_Handler,
+		},
+	},
 	Streams: []grpc.StreamDesc{
 		{
 			StreamName:    "Run",

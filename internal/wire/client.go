@@ -18,6 +18,8 @@ type Client struct {
 	opt  Options
 	// typed: the plugin is a typed sink, and has agreed to the feature for that.
 	typed atomic.Bool
+	// roles: the plugin knows the feature of that name.
+	roles atomic.Bool
 }
 
 // Dial asks the plugin behind conn what it is.
@@ -44,7 +46,8 @@ func (c *Client) Configure(ctx context.Context, s sdk.Settings) (sdk.Capabilitie
 		return sdk.Capabilities{}, nil, fromStatus("configure plugin "+c.desc.Name, err)
 	}
 	diags := sdk.Diagnostics(each(r.Diagnostics, fromDiagnostic))
-	caps, err := fromCapabilities(r.Capabilities)
+	c.roles.Store(slices.Contains(r.Features, featureRoles))
+	caps, err := fromOffer(r.Capabilities, c.roles.Load())
 	if err == nil && caps.DurableFlush && !slices.Contains(r.Features, featureWritten) {
 		err = violation("plugin %s declares durable_flush without the feature %q", c.desc.Name, featureWritten)
 	}
@@ -72,18 +75,24 @@ func (p plugin) Configure(s sdk.Settings) (sdk.Capabilities, sdk.Diagnostics) {
 func (c *Client) Source() sdk.Source { return sourceClient{plugin{c}} }
 
 // Sink is the plugin as an sdk.Sink. With the capability offset_store it is an
-// sdk.OffsetStore too, with replayable an sdk.Replayer, and with both an
+// sdk.OffsetStore too, with replayable an sdk.Replayer, and with windows an
 // sdk.RecoveryStore.
 func (c *Client) Sink(caps sdk.Capabilities) sdk.Sink {
 	sink := sinkClient{plugin{c}, caps}
 	store, replay := storeClient{twgpb.NewOffsetStoreClient(c.conn)}, replayClient{twgpb.NewSinkClient(c.conn)}
 	switch {
-	case caps.OffsetStore && caps.Replayable:
+	case caps.KeepsWindows():
 		return struct {
 			sinkClient
 			recoveryClient
 			replayClient
 		}{sink, recoveryClient{store}, replay}
+	case caps.OffsetStore && caps.Replayable:
+		return struct {
+			sinkClient
+			storeClient
+			replayClient
+		}{sink, store, replay}
 	case caps.OffsetStore:
 		return struct {
 			sinkClient

@@ -154,5 +154,6 @@ func (p pluginServer) Configure(_ context.Context, r *twgpb.ConfigureRequest) (*
 	if !p.s.written.Load() {
 		caps.DurableFlush = false
 	}
-	return &twgpb.ConfigureResponse{Capabilities: toCapabilities(caps), Diagnostics: each(diags, toDiagnostic), Features: both}, nil
+	offered := offer(p.s.plugin, caps, slices.Contains(both, featureRoles))
+	return &twgpb.ConfigureResponse{Capabilities: offered, Diagnostics: each(diags, toDiagnostic), Features: both}, nil
 }

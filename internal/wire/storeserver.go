@@ -24,6 +24,9 @@ func (s storeServer) Acquire(ctx context.Context, r *twgpb.AcquireRequest) (*twg
 }
 
 func (s storeServer) Coverage(ctx context.Context, r *twgpb.CoverageRequest) (*twgpb.CoverageResponse, error) {
+	if inventory, ok := s.store.(sdk.Inventory); ok && r.Lane == sdk.LaneOwn {
+		return serveHeld(ctx, inventory, r.Streams)
+	}
 	streams, err := fromStreams(r.Streams)
 	if err != nil {
 		return nil, toStatus(err)

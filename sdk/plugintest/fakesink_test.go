@@ -53,6 +53,9 @@ func (s *fakeSink) Configure(set sdk.Settings) (sdk.Capabilities, sdk.Diagnostic
 	if s.wrong("touches") {
 		_ = (&fakeState{}).write(statePath(s.Dir))
 	}
+	if s.wrong("misnames") {
+		return sdk.Capabilities{AnswerTime: sdk.AnswerTime{Max: sdk.Unbounded, Setting: "patience"}}, diags
+	}
 	if s.wrong("soft") {
 		return sdk.Capabilities{DurableFlush: true, Durable: s.wrong("boasts"), Idempotent: true, Shapes: []sdk.Shape{sdk.ShapeRaw}}, diags
 	}
@@ -141,6 +144,9 @@ func (s *fakeSink) Record(_ context.Context, lane string, records []sdk.Coverage
 }
 
 func (s *fakeSink) Open(ctx context.Context, ses sdk.Session) (sdk.Writer, error) {
+	if ses.Role == sdk.RoleUnstated && s.wrong("needsrole") {
+		return nil, sdk.Errorf(sdk.KindFatal, "", "no role")
+	}
 	if s.aborted && s.wrong("stuck") {
 		<-ctx.Done()
 		return nil, ctx.Err()

@@ -143,6 +143,7 @@ func TestWrongSinksFail(t *testing.T) {
 	cases := []wrongCase{
 		{"accepts", "", "configure"}, {"touches", "", "configure"}, {"both", "", "configure"}, {"soft boasts", "", "configure"},
 		{"soft flushesnot", "", "durable-flush"}, {"soft mute", "", "stop-flushes"},
+		{"needsrole", "", "no-role"}, {"misnames", "", "answer-time"},
 		{"early", "", "durable"}, {"empty", "", "rows"}, {"small", "", "sizes"}, {"allrows", "", "ranges"}, {"norows", "", "empty-span"},
 		{"half", "", "receipts"}, {"twice", "", "receipts"}, {"deaf", "", "credit"}, {"denies", "", "no-flush"},
 		{"noflush", "", "flush"}, {"forgets", "", "flush-overtakes"}, {"repeats", "", "redelivery"}, {"drops", "", "stop"},

@@ -17,7 +17,7 @@ var recoveryCases = []testCase[*sinkRig]{
 	{"streams", "Streams lists every stream that has an epoch, or coverage in any lane.", recoveryStore, sinkStreams},
 	{"lane-coverage", "A lane's coverage is a union, apart from that of other lanes, needs no epoch, and survives kill -9; held wins over set aside; an epoch that is given is checked.", recoveryStore, sinkLaneCoverage},
 	{"lane-lost", "What a lane has lost is taken off what it holds, and is not set aside again, before what is held is added; it survives kill -9.", recoveryStore, sinkLaneLost},
-	{"own-coverage", "Coverage of the lane without a name has what was answered without an epoch, spans without a row too, and not the rows that were left out; it survives kill -9.", ownCoverage, sinkOwnCoverage},
+	{"own-coverage", "Held has what a secondary answered as durable, spans without a row too, and not the rows that were left out; it survives kill -9.", ownCoverage, sinkOwnCoverage},
 	{"live-floor", "A live floor is the lane's and only rises; it survives kill -9.", recoveryStore, sinkLiveFloor},
 	{"plan", "PlanWindows leaves out what overlaps a window of its lane and stream; windows survive kill -9, by stream and position, with ids that are never used again.", recoveryStore, sinkPlan},
 	{"claim", "A window has one holder at a time, the oldest goes first, and each claim has a new fence and version; a lease survives kill -9, and when it has expired the window is claimed again.", recoveryStore, sinkClaim},
@@ -29,7 +29,7 @@ var recoveryCases = []testCase[*sinkRig]{
 }
 
 func replayable(c sdk.Capabilities) bool    { return c.Replayable }
-func recoveryStore(c sdk.Capabilities) bool { return c.OffsetStore && c.Replayable }
+func recoveryStore(c sdk.Capabilities) bool { return c.KeepsWindows() }
 
 func ownCoverage(c sdk.Capabilities) bool { return c.OwnCoverage }
 
@@ -39,7 +39,7 @@ const laneClean = "clean"
 func (r *sinkRig) recovery() sdk.RecoveryStore {
 	store, ok := r.sink.(sdk.RecoveryStore)
 	if !ok {
-		failf("the sink declares offset_store and replayable, and is no recovery store")
+		failf("the sink declares windows, and is no recovery store")
 	}
 	return store
 }
@@ -57,7 +57,7 @@ func (r *sinkRig) record(lane string, c sdk.CoverageRecord) {
 func (r *sinkRig) laneOf(lane string, s sdk.Stream) string {
 	ctx, cancel := soon()
 	defer cancel()
-	got, err := r.recovery().Coverage(ctx, lane, []sdk.Stream{s})
+	got, err := r.store().Coverage(ctx, lane, []sdk.Stream{s})
 	must(err, "read coverage of lane "+lane)
 	if len(got) != 1 || got[0].Stream != s || got[0].Set == nil {
 		failf("coverage of one stream in lane %s: %+v", lane, got)
@@ -137,6 +137,7 @@ func sinkLaneLost(r *sinkRig) {
 }
 
 func sinkOwnCoverage(r *sinkRig) {
+	r.role = sdk.RoleSecondary
 	s := r.open()
 	bare := func(from, next int64) *sdk.Batch { return r.batchUnder(sdk.Epoch{}, streamA, from, next) }
 	s.deliver(bare(10, 20), bare(30, 40), bare(15, 25), bare(0, 3))
@@ -149,16 +150,16 @@ func sinkOwnCoverage(r *sinkRig) {
 	low.Rows, low.Spans[0].Next = []sdk.RowRange{{From: 0, To: 5}}, 85
 	high.Rows, high.Spans[0].From = []sdk.RowRange{{From: 5, To: 10}}, 85
 	s.deliver(low, high)
-	wantA, wantB := "held [{0 3} {10 25} {30 50} {60 64} {66 70} {80 90}] void [] aside []", "held [{5 8}] void [] aside []"
-	r.wantLane(sdk.LaneOwn, streamA, wantA)
-	r.wantLane(sdk.LaneOwn, streamB, wantB)
+	wantA, wantB := "[{0 3} {10 25} {30 50} {60 64} {66 70} {80 90}]", "[{5 8}]"
+	r.wantInventory(streamA, wantA)
+	r.wantInventory(streamB, wantB)
 	r.restart()
-	r.wantLane(sdk.LaneOwn, streamA, wantA)
-	r.wantLane(sdk.LaneOwn, streamB, wantB)
+	r.wantInventory(streamA, wantA)
+	r.wantInventory(streamB, wantB)
 	s = r.open()
 	s.deliver(bare(0, 30))
 	s.close()
-	r.wantLane(sdk.LaneOwn, streamA, "held [{0 50} {60 64} {66 70} {80 90}] void [] aside []")
+	r.wantInventory(streamA, "[{0 50} {60 64} {66 70} {80 90}]")
 }
 
 func sinkLiveFloor(r *sinkRig) {

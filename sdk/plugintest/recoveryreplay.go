@@ -11,6 +11,7 @@ import (
 )
 
 func sinkNoEpoch(r *sinkRig) {
+	r.role = sdk.RoleSecondary
 	s := r.open()
 	bare := func(from, next int64) *sdk.Batch { return r.batchUnder(sdk.Epoch{}, streamA, from, next) }
 	one, two := bare(0, 10), bare(20, 30)

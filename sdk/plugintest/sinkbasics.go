@@ -27,8 +27,6 @@ func sinkConfigure(r *sinkRig) {
 		failf("idempotent=%t and append_only=%t: rows that are written again are there once, or they are there twice", caps.Idempotent, caps.AppendOnly)
 	case caps.Durable && caps.DurableFlush:
 		failf("durable and durable_flush: receipts promise stable storage, or they do not")
-	case caps.OwnCoverage && !caps.OffsetStore:
-		failf("own_coverage without offset_store: nobody can ask for it")
 	case caps.Fencing && !caps.OffsetStore:
 		failf("fencing without offset_store: nobody issues the epochs")
 	case caps.MaxBatchBytes < 0:

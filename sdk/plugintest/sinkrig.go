@@ -18,11 +18,12 @@ type sinkRig struct {
 	caps   sdk.Capabilities
 	sink   sdk.Sink
 	epochs map[sdk.Stream]sdk.Epoch
+	role   sdk.Role // of the next sessions
 	lastID uint64
 }
 
 func runSink(t testing.TB, cfg SinkConfig, c testCase[*sinkRig]) error {
-	r := &sinkRig{bench: newBench(t, cfg.Binary), cfg: cfg, target: cfg.Target(t), epochs: map[sdk.Stream]sdk.Epoch{}}
+	r := &sinkRig{bench: newBench(t, cfg.Binary), cfg: cfg, role: sdk.RoleGating, target: cfg.Target(t), epochs: map[sdk.Stream]sdk.Epoch{}}
 	defer r.end() // before t takes away what the processes write to
 	return attempt(func() { c.run(r) })
 }

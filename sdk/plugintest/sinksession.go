@@ -24,7 +24,7 @@ type sinkSession struct {
 func (r *sinkRig) newSession(g sdk.Granularity) (*sinkSession, sdk.Session) {
 	r.lastID++
 	s := &sinkSession{board: newBoard(), caps: r.caps, id: r.lastID, spans: map[uint64]int{}, answers: map[uint64][]sdk.Outcome{}}
-	return s, sdk.Session{ID: s.id, Pipeline: "plugintest", Owner: "plugintest", Limits: sdk.DefaultLimits, Granularity: g, Report: s.report,
+	return s, sdk.Session{ID: s.id, Role: r.role, Pipeline: "plugintest", Owner: "plugintest", Limits: sdk.DefaultLimits, Granularity: g, Report: s.report,
 		Flushed: func(seq uint64) { s.set(func() { s.flushed = seq }) },
 		Fail:    func(err error) { s.set(func() { s.failed = err }) }}
 }

@@ -73,7 +73,7 @@ func sendBatch(ctx context.Context, cfg pipeline.Config, b *sdk.Batch) error {
 	answer, answered := context.WithCancelCause(ctx)
 	defer answered(nil)
 	cfg.Limits.MaxRecordBytes = max(cfg.Limits.MaxRecordBytes, b.Frame.Len())
-	w, err := cfg.Sink.Open(ctx, sdk.Session{ID: rand.Uint64() | 1, Pipeline: cfg.Name, Owner: cfg.Owner, Limits: cfg.Limits,
+	w, err := cfg.Sink.Open(ctx, sdk.Session{ID: rand.Uint64() | 1, Role: sdk.RoleGating, Pipeline: cfg.Name, Owner: cfg.Owner, Limits: cfg.Limits,
 		Report: func(r sdk.Receipt) { answered(verdict(r)) }, Flushed: func(uint64) {}, Fail: answered})
 	if err != nil {
 		return err
