@@ -23,7 +23,7 @@ var rules = []rule{
 		"the ledger decides and does nothing else, so that every store can share it: no I/O, no randomness of its own",
 		oneOf("sdk/ledger"),
 		func(_, imp string) bool {
-			return !oneOf("./sdk", "./sdk/frame", "./sdk/coverage", "cmp", "context", "encoding/binary", "fmt", "hash/crc32",
+			return !oneOf("./sdk", "./sdk/frame", "./sdk/coverage", "./sdk/sinkkit", "cmp", "context", "encoding/binary", "fmt", "hash/crc32",
 				"iter", "maps", "slices", "sort", "strings", "sync", "time", "unicode/utf8")(imp)
 		},
 	},

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/twg-io/twg/sdk"
+	"github.com/twg-io/twg/sdk/sinkkit"
 )
 
 // InsertFunc writes rows of a batch's frame in the target's open transaction.
@@ -42,19 +43,33 @@ func (tx *Tx) refusals(batches []*sdk.Batch) (receipts []sdk.Receipt, stale bool
 }
 
 func (tx *Tx) write(b *sdk.Batch, insert InsertFunc) error {
-	in, err := tx.intake(b)
+	rows, err := tx.take(b)
 	if err != nil {
 		return err
-	}
-	for _, s := range b.Spans {
-		tx.add(Delta{Key: RawKey(s.Stream), Held: in.spans[s.Stream].gained()})
 	}
 	for _, c := range b.Cursors {
 		c.Token = slices.Clone(c.Token)
 		tx.add(Delta{Key: RawKey(c.Stream), Cursors: []sdk.Cursor{c}})
 	}
-	if len(in.rows) == 0 {
+	if len(rows) == 0 {
 		return nil
 	}
-	return insert(b, in.rows)
+	return insert(b, rows)
+}
+
+// take notes the coverage that b adds, and returns the rows to insert.
+func (tx *Tx) take(b *sdk.Batch) (all []sdk.RowRange, _ error) {
+	parts, err := sinkkit.Split(sdk.Session{}, b)
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range parts {
+		rows, held, err := p.Take(tx.Raw(p.Span.Stream).Missing(p.Interval()))
+		if err != nil {
+			return nil, err
+		}
+		tx.add(Delta{Key: RawKey(p.Span.Stream), Held: held})
+		all = append(all, rows...)
+	}
+	return all, nil
 }

@@ -14,7 +14,7 @@ import (
 // twoStreams has positions 0 to 5 of each stream, in rows 0 to 11.
 func twoStreams(t *testing.T, e sdk.Epoch) *sdk.Batch {
 	var rows frame.Builder
-	b := &sdk.Batch{}
+	b := &sdk.Batch{IDs: make([]byte, 12*16)}
 	for _, s := range []sdk.Stream{streamA, streamB} {
 		for p := range int64(6) {
 			rows.Append(rows.Stream(s), &frame.Record{Position: p})
@@ -53,10 +53,10 @@ func TestWrite(t *testing.T) {
 		"one stale epoch":                 {1, func(b *sdk.Batch) { b.Spans[1].Epoch.Token[0]++ }, "retryable fenced rows [] held [{2 4}]"},
 		"no epoch for an acquired stream": {1, func(b *sdk.Batch) { b.Spans[0].Epoch.Number = 0 }, "fenced retryable rows []"},
 		"kept from a secondary":           {0, allButFirst, "rows [{1 2} {4 6} {6 12}] held [{1 6}]"},
-		"kept from the gating sink":       {1, allButFirst, "position 0 of t/0 was left out"},
-		"rows beyond the span":            {1, func(b *sdk.Batch) { b.Spans[0].Next = 5 }, "outside the spans"},
-		"rows without a span":             {1, func(b *sdk.Batch) { b.Spans = b.Spans[:1] }, "outside the spans"},
-		"rows beyond the frame":           {1, func(b *sdk.Batch) { b.Rows = []sdk.RowRange{{To: 13}} }, "does not fit"},
+		"kept from the gating sink":       {1, allButFirst, "position 0 was left out"},
+		"rows beyond the span":            {1, func(b *sdk.Batch) { b.Spans[0].Next = 5 }, "outside of its span"},
+		"rows without a span":             {1, func(b *sdk.Batch) { b.Spans = b.Spans[:1] }, "has no span"},
+		"rows beyond the frame":           {1, func(b *sdk.Batch) { b.Rows = []sdk.RowRange{{To: 13}} }, "not among the 12 rows"},
 	} {
 		e := sdk.Epoch{Number: c.epoch}
 		b := twoStreams(t, e)
