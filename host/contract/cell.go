@@ -1,0 +1,145 @@
+package contract
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/twg-io/twg/host/contract/expr"
+	"github.com/twg-io/twg/host/contract/value"
+	"github.com/twg-io/twg/sdk"
+)
+
+var (
+	errMissing = errors.New("the value is missing")
+	errNull    = errors.New("the value is null")
+)
+
+// fillCells appends one value to every column, and returns the first fault. With
+// keyOnly the slots hold just a key, so what they lack is unknown rather than null.
+func (b *builder) fillCells(keyOnly bool) *verdict {
+	b.unchanged = b.unchanged[:0]
+	var first *cell
+	for i := range b.cells {
+		c := &b.cells[i]
+		if s := c.slot; s != nil && s.value.Kind() > value.Null && !s.value.Untyped() && b.placeholder == nil {
+			c.err = c.buffer.Append(s.value)
+		} else {
+			c.err = b.fillCell(c, keyOnly)
+		}
+		if c.err != nil && b.failCell(i) && (first == nil || errors.Is(c.err, value.ErrPending)) {
+			first = c
+		}
+	}
+	if first == nil || keyOnly {
+		return nil
+	}
+	return first.verdict()
+}
+
+// failCell leaves a cell empty, and reports whether that spoils the row.
+func (b *builder) failCell(i int) bool {
+	c := &b.cells[i]
+	if c.buffer.AppendNull(); c.err != errUnchanged || c.inKey {
+		return true
+	}
+	if b.upsert {
+		b.markUnchanged(i)
+	}
+	return !b.upsert && !c.Nullable
+}
+
+func (c *cell) verdict() *verdict {
+	switch {
+	case errors.Is(c.err, errKey):
+		return refuse(sdk.RefusedByDecoder, c.Name, c.err)
+	case c.err == errMissing || c.err == errNull:
+		return refuse(sdk.RefusedByContract, c.Name, fmt.Errorf("%w, and the column is not nullable", c.err))
+	}
+	return refuse(sdk.RefusedByContract, c.Name, c.err)
+}
+
+func (b *builder) fillCell(c *cell, keyOnly bool) error {
+	v, err := b.lookUp(c)
+	if v.Untyped() && c.buffer.Blank(v) {
+		v = nil
+	}
+	switch kind := v.Kind(); {
+	case err != nil:
+		return err
+	case kind > value.Null:
+		return c.buffer.Append(v)
+	case keyOnly && c.origin == fromValue:
+		return errMissing
+	case c.fallback != nil && (kind == value.Missing || !c.Nullable):
+		c.buffer.AppendFrom(c.fallback, 0)
+	case c.Nullable:
+		c.buffer.AppendNull()
+	case kind == value.Null:
+		return errNull
+	default:
+		return errMissing
+	}
+	return nil
+}
+
+func (b *builder) lookUp(c *cell) (value.Value, error) {
+	switch c.origin {
+	case fromValue:
+		if b.placeholder != nil && b.placeholder.is(c.top.value) {
+			return nil, errUnchanged
+		}
+		return c.slot.value, nil
+	case fromKey:
+		return b.keyPart(c, c.path)
+	case fromEnvelope:
+		return b.reader.root.At(c.path), nil
+	case fromExpr:
+		return b.compute(c)
+	}
+	b.scratch.Reset()
+	b.reader.addFact(&b.scratch, c.source, c.Type.Kind)
+	return b.scratch.Root(), b.scratch.Err()
+}
+
+// keyPart gives bytes the key as it is, and a string too unless it decodes to text.
+func (b *builder) keyPart(c *cell, path []string) (value.Value, error) {
+	if kind := c.Type.Kind; path != nil || kind != sdk.TypeBytes {
+		key, err := b.reader.key()
+		if path != nil || err != nil || !key.Untyped() && (key.Kind() < value.List || kind != sdk.TypeString || b.newDecoder != nil) {
+			return key.At(path), err
+		}
+	}
+	b.scratch.Reset()
+	addPlain(&b.scratch, b.reader.rawKey(), c.Type.Kind)
+	return b.scratch.Root(), nil
+}
+
+func (b *builder) compute(c *cell) (value.Value, error) {
+	b.scratch.Reset()
+	switch result, err := b.evaluator.Eval(c.program); {
+	case errors.Is(err, expr.ErrNull):
+		b.scratch.Null()
+	case errors.Is(err, expr.ErrUnknown):
+		return nil, b.whyUnknown(c.program)
+	case err != nil:
+		return nil, err
+	default:
+		if err = expr.Store(&b.scratch, result); err != nil {
+			return nil, err
+		}
+	}
+	return b.scratch.Root(), nil
+}
+
+// whyUnknown says that a result is unchanged if all that it is made of is.
+func (b *builder) whyUnknown(p *expr.Program) error {
+	why := errUnchanged
+	for i := range p.Inputs() {
+		if err := b.cells[i].err; err == nil {
+			why = errNeedsUnchanged
+		} else if err != errUnchanged {
+			return expr.ErrUnknown
+		}
+	}
+	return why
+}

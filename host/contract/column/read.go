@@ -1,0 +1,89 @@
+package column
+
+import (
+	"bytes"
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/apache/arrow-go/v18/arrow/decimal128"
+
+	"github.com/twg-io/twg/host/contract/value"
+	"github.com/twg-io/twg/sdk"
+)
+
+func (b *Buffer) Type() *sdk.Type { return &b.typ }
+func (b *Buffer) Len() int        { return b.n }
+func (b *Buffer) Nulls() int      { return len(b.nulls) }
+
+// Child holds a field of a struct, or (0) the elements of a list.
+func (b *Buffer) Child(i int) *Buffer { return b.children[i] }
+
+// Elements is where list i lies in the child.
+func (b *Buffer) Elements(i int) (from, to int) { return int(b.offsets[i]), int(b.offsets[i+1]) }
+
+func (b *Buffer) IsNull(i int) bool {
+	if n := len(b.nulls); n == 0 || b.nulls[n-1] < i {
+		return false
+	}
+	_, found := slices.BinarySearch(b.nulls, i)
+	return found
+}
+
+// Raw is the bytes of a value that is neither a list nor a struct.
+func (b *Buffer) Raw(i int) []byte {
+	if b.width == varies {
+		return b.data[b.offsets[i]:b.offsets[i+1]]
+	}
+	return b.data[i*b.width : (i+1)*b.width]
+}
+
+// Int is an integer, or the number behind a date, time or timestamp.
+func (b *Buffer) Int(i int) int64 {
+	if b.width == 4 {
+		return int64(int32(native.Uint32(b.Raw(i))))
+	}
+	return int64(native.Uint64(b.Raw(i)))
+}
+
+func (b *Buffer) Float(i int) float64 {
+	if b.width == 4 {
+		return float64(math.Float32frombits(native.Uint32(b.Raw(i))))
+	}
+	return math.Float64frombits(native.Uint64(b.Raw(i)))
+}
+
+// Unscaled is the digits of a decimal.
+func (b *Buffer) Unscaled(i int) decimal128.Num {
+	raw := b.Raw(i)
+	return decimal128.New(int64(native.Uint64(raw[8:])), native.Uint64(raw))
+}
+
+// UTC is a date or timestamp.
+func (b *Buffer) UTC(i int) time.Time {
+	n, per := b.Int(i), value.PerSecond(b.typ.Unit)
+	if b.typ.Kind == sdk.TypeDate {
+		n *= secondsPerDay
+	}
+	return time.Unix(n/per, n%per*(1e9/per)).UTC()
+}
+
+// Ordered reports whether Compare takes values of that kind.
+func Ordered(k sdk.TypeKind) bool {
+	return kinds[k].width >= 4 && k != sdk.TypeUUID || k == sdk.TypeString
+}
+
+// Compare compares value i with the first of another column. NaN has no order.
+func (b *Buffer) Compare(i int, other *Buffer) (sign int, ordered bool) {
+	switch b.typ.Kind {
+	case sdk.TypeFloat32, sdk.TypeFloat64:
+		x, y := b.Float(i), other.Float(0)
+		return cmp.Compare(x, y), !math.IsNaN(x) && !math.IsNaN(y)
+	case sdk.TypeDecimal:
+		return b.Unscaled(i).Cmp(other.Unscaled(0)), true
+	case sdk.TypeString:
+		return bytes.Compare(b.Raw(i), other.Raw(0)), true
+	}
+	return cmp.Compare(b.Int(i), other.Int(0)), true
+}

@@ -1,0 +1,92 @@
+package contract
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/twg-io/twg/host/contract/value"
+	"github.com/twg-io/twg/sdk"
+)
+
+func (b *builder) takeTombstone() *verdict {
+	v := b.deleteByRecordKey()
+	if v != nil && !v.pending() && b.debezium() {
+		return filtered // the delete event before it did the work, or was refused
+	}
+	return v
+}
+
+func (b *builder) deleteByRecordKey() *verdict {
+	b.root.fill(nil)
+	var own value.Tree
+	if inputs := b.keyInputs(); inputs != nil {
+		key, err := b.reader.key()
+		if err != nil {
+			return undecoded(err)
+		}
+		b.setDialect(&b.reader.keyPart)
+		if key.Kind() >= value.List {
+			b.spreadKey(key, inputs)
+		} else if len(inputs) == 1 {
+			if key.Untyped() {
+				addPlain(&own, b.reader.rawKey(), inputs[0].Type.Kind)
+				key = own.Root()
+			}
+			inputs[0].slot.value = key
+		}
+	}
+	return b.deleteFilledKey()
+}
+
+// keyInputs are the columns of the value that the primary key consists or is computed of.
+func (b *builder) keyInputs() (inputs []*cell) {
+	needed := slices.Clone(b.key)
+	for i := len(b.cells) - 1; i >= 0; i-- {
+		switch c := &b.cells[i]; {
+		case !slices.Contains(needed, i):
+		case c.origin == fromExpr:
+			needed = slices.AppendSeq(needed, c.program.Inputs())
+		case c.origin == fromValue:
+			inputs = append(inputs, c)
+		}
+	}
+	return inputs
+}
+
+// spreadKey finds columns in a record's key by their pointer, or else by their name.
+func (b *builder) spreadKey(key value.Value, inputs []*cell) {
+	for _, c := range inputs {
+		if c.slot.value = key.At(c.path); c.slot.value == nil {
+			c.slot.value = key.Field(c.Name)
+		}
+	}
+}
+
+// deleteFilledKey deletes the key that the slots hold.
+func (b *builder) deleteFilledKey() *verdict {
+	b.fillCells(true)
+	c := b.keyFault()
+	if c == nil {
+		b.commitDelete(false)
+		return nil
+	}
+	b.takeBack()
+	if v := b.reader.waiting(); v != nil {
+		return v
+	}
+	if errors.Is(c.err, errKey) {
+		return c.verdict()
+	}
+	return refuse(sdk.RefusedByContract, c.Name, fmt.Errorf("the record deletes a row, but its key does not say which: %w", c.err))
+}
+
+// keyFault is the first column of the primary key that has no value.
+func (b *builder) keyFault() *cell {
+	for _, i := range b.key {
+		if b.cells[i].err != nil {
+			return &b.cells[i]
+		}
+	}
+	return nil
+}

@@ -1,0 +1,112 @@
+package contract
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/twg-io/twg/host/contract/expr"
+	"github.com/twg-io/twg/host/contract/value"
+	"github.com/twg-io/twg/sdk"
+)
+
+// claim is a contract's answer to whether a record is its own.
+type claim uint8
+
+const (
+	declines claim = iota
+	// cannotTell: the answer depends on a value that is absent or unreadable.
+	cannotTell
+	claims
+)
+
+var errUnclaimed = errors.New("no contract's when takes the record")
+
+// dispatch gives the record to the first contract of a route that claims it.
+func (cv *Converter) dispatch(route []int) (int, *verdict) {
+	if len(route) == 0 {
+		return 0, refuse(sdk.RefusedByContract, "when", fmt.Errorf("topic %q has no contract", cv.record.stream().Topic))
+	}
+	for _, i := range route {
+		b := cv.builders[i]
+		if b.reader.read(); b.reader.tombstone {
+			return cv.dispatchTombstone(route)
+		}
+		if answer, v := b.claim(); v != nil {
+			return i, v
+		} else if answer == claims {
+			return i, b.take()
+		}
+	}
+	return cv.unclaimed(route)
+}
+
+func (cv *Converter) unclaimed(route []int) (int, *verdict) {
+	why := errUnclaimed
+	for _, i := range route {
+		if err := cv.builders[i].reader.err; errors.Is(err, value.ErrOtherKind) {
+			why = err
+		} else if err != nil {
+			return i, undecoded(err)
+		}
+	}
+	return route[0], refuse(sdk.RefusedByContract, "when", why)
+}
+
+func undecoded(err error) *verdict {
+	if errors.Is(err, value.ErrBlank) {
+		return filtered
+	}
+	return refuse(sdk.RefusedByDecoder, "", err)
+}
+
+// dispatchTombstone deletes a key from every table that may hold it, as compaction
+// removes the key's records of every kind. It is clean if any table can have the key.
+func (cv *Converter) dispatchTombstone(route []int) (int, *verdict) {
+	owner, result := route[0], filtered
+	for _, i := range route {
+		answer, v := cv.builders[i].offerTombstone()
+		if v.pending() {
+			return i, v
+		}
+		if answer != declines && (result == filtered && v != filtered || result != nil && v == nil) {
+			owner, result = i, v
+		}
+		if answer == claims {
+			break
+		}
+	}
+	return owner, result
+}
+
+func (b *builder) offerTombstone() (claim, *verdict) {
+	if b.reader.read(); !b.upsert || !b.reader.tombstone {
+		return declines, nil
+	}
+	answer, v := b.claim()
+	if v == nil && answer != declines {
+		v = b.takeTombstone()
+	}
+	if answer == claims && b.spec.Schema.Message != "" {
+		answer = cannotTell
+	}
+	return answer, v
+}
+
+func (b *builder) claim() (claim, *verdict) {
+	if err := b.reader.err; err != nil && errors.Is(err, value.ErrOtherKind) {
+		return declines, nil
+	}
+	if b.when == nil {
+		return claims, nil
+	}
+	holds, err := b.reader.conditions.Test(b.when)
+	switch {
+	case holds:
+		return claims, nil
+	case errors.Is(err, expr.ErrUnknown):
+		return cannotTell, b.reader.waiting()
+	case errors.Is(err, expr.ErrCost):
+		return claims, refuse(sdk.RefusedByContract, "when", err)
+	}
+	return declines, nil // also where it fails: other kinds of event have other fields
+}

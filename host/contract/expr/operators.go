@@ -1,0 +1,68 @@
+package expr
+
+import (
+	"fmt"
+
+	"cel.dev/cel-go/cel"
+	"cel.dev/cel-go/common/operators"
+	"cel.dev/cel-go/common/types"
+)
+
+func decimalFunctions() []cel.EnvOption {
+	return append(conversions(),
+		cel.Function(operators.Negate, cel.Overload("negate_decimal", []*cel.Type{decimalType}, decimalType)),
+		cel.Function("round", cel.Overload("round_decimal", []*cel.Type{decimalType, cel.IntType}, decimalType, cel.BinaryBinding(round))),
+		operator(operators.Add, decimalType, decimal.Add),
+		operator(operators.Subtract, decimalType, decimal.Subtract),
+		operator(operators.Multiply, decimalType, decimal.Multiply),
+		operator(operators.Divide, decimalType, decimal.Divide),
+		comparison(operators.Less, -1, -1), comparison(operators.LessEquals, -1, 0),
+		comparison(operators.Greater, 1, 1), comparison(operators.GreaterEquals, 0, 1),
+	)
+}
+
+func conversions() (out []cel.EnvOption) {
+	for _, t := range []*cel.Type{cel.IntType, cel.DoubleType, cel.StringType} {
+		name, back := t.TypeName(), func(v Val) Val { return v.ConvertToType(t) }
+		out = append(out,
+			cel.Function("decimal", cel.Overload(name+"_to_decimal", []*cel.Type{t}, decimalType, cel.UnaryBinding(toDecimal))),
+			cel.Function(name, cel.Overload("decimal_to_"+name, []*cel.Type{decimalType}, t, cel.UnaryBinding(back))))
+	}
+	return out
+}
+
+func comparison(name string, lowest, highest types.Int) cel.EnvOption {
+	return operator(name, cel.BoolType, func(d decimal, v Val) Val {
+		result := d.Compare(v)
+		if sign, ok := result.(types.Int); ok {
+			return types.Bool(lowest <= sign && sign <= highest)
+		}
+		return result
+	})
+}
+
+var operands = [][]*cel.Type{
+	{decimalType, decimalType}, {decimalType, cel.IntType}, {decimalType, cel.DoubleType},
+	{cel.IntType, decimalType}, {cel.DoubleType, decimalType},
+}
+
+// operator declares an operator between a decimal and any number. CEL's operators
+// take no further bindings and ask only their left operand, which fails for 2 * price.
+// But calls are bound by overload id, so a hidden function supplies the bindings.
+func operator(name string, result *cel.Type, op func(decimal, Val) Val) cel.EnvOption {
+	binding := cel.BinaryBinding(func(left, right Val) Val {
+		return withDecimal(left, func(d decimal) Val { return op(d, right) })
+	})
+	var declared, bound []cel.FunctionOpt
+	for _, args := range operands {
+		id := fmt.Sprint(args[0], name, args[1])
+		declared, bound = append(declared, cel.Overload(id, args, result)), append(bound, cel.Overload(id, args, result, binding))
+	}
+	return func(env *cel.Env) (*cel.Env, error) {
+		env, err := cel.Function(name, declared...)(env)
+		if err != nil {
+			return nil, err
+		}
+		return cel.Function("@decimal"+name, bound...)(env)
+	}
+}

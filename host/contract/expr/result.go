@@ -1,0 +1,78 @@
+package expr
+
+import (
+	"fmt"
+	"time"
+
+	"cel.dev/cel-go/cel"
+	"cel.dev/cel-go/common/types"
+	"cel.dev/cel-go/common/types/traits"
+
+	"github.com/twg-io/twg/host/contract/value"
+	"github.com/twg-io/twg/sdk"
+)
+
+// Store adds a result to a tree.
+func Store(t *value.Tree, result Val) error {
+	if t.Full() {
+		return value.ErrTooLarge
+	}
+	switch v := result.(type) {
+	case types.Null:
+		t.Null()
+	case types.Bool:
+		t.Bool(bool(v))
+	case types.Int:
+		t.Int(int64(v))
+	case types.Uint:
+		t.Uint(uint64(v))
+	case types.Double:
+		t.Float64(float64(v))
+	case decimal:
+		t.Number(v.String())
+	case types.String:
+		t.String(string(v))
+	case types.Bytes:
+		t.Bytes(v)
+	case types.Timestamp:
+		t.Instant(v.Unix(), int64(v.Nanosecond()))
+	case types.Duration:
+		t.Time(v.Nanoseconds(), sdk.Nanoseconds)
+	case *object:
+		t.Copy(v.v)
+	case traits.Lister:
+		return storeList(t, v)
+	case traits.Mapper:
+		return storeMap(t, v)
+	default:
+		return fmt.Errorf("no column can hold a result of type %s", result.Type().TypeName())
+	}
+	return t.Err()
+}
+
+func storeList(t *value.Tree, list traits.Lister) (err error) {
+	defer t.End(t.BeginList())
+	for it := list.Iterator(); err == nil && it.HasNext() == types.True; {
+		err = Store(t, it.Next())
+	}
+	return err
+}
+
+func storeMap(t *value.Tree, m traits.Mapper) error {
+	defer t.End(t.BeginObject())
+	for _, key := range sortedKeys(m) {
+		t.Name(keyName(key))
+		if err := Store(t, m.Get(key)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// dateFunction cuts a timestamp to its day in UTC, which a date column never does unasked.
+func dateFunction() cel.EnvOption {
+	return cel.Function("date", cel.Overload("timestamp_to_date", []*cel.Type{cel.TimestampType}, cel.TimestampType,
+		cel.UnaryBinding(func(v Val) Val {
+			return types.Timestamp{Time: v.(types.Timestamp).UTC().Truncate(24 * time.Hour)}
+		})))
+}

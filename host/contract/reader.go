@@ -1,0 +1,131 @@
+package contract
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/twg-io/twg/host/contract/expr"
+	"github.com/twg-io/twg/host/contract/spec"
+	"github.com/twg-io/twg/host/contract/value"
+)
+
+// reader decodes the current record in one format: its value once, its key on demand.
+type reader struct {
+	*record
+	decoded
+	keyPart    decoded
+	tombstone  bool
+	decoder    value.Decoder
+	debezium   bool
+	conditions *expr.Evaluator
+}
+
+// decoded is the value or the key of a record.
+type decoded struct {
+	of              uint64
+	tree, unwrapped value.Tree
+	root            value.Value
+	err             error
+	// described says that Kafka Connect's schema came with it.
+	described bool
+}
+
+func newReader(c *Contract, rec *record) *reader {
+	r := &reader{record: rec, decoder: c.decoder(rec), debezium: c.debezium()}
+	r.conditions = expr.NewEvaluator(r.variable)
+	return r
+}
+
+func (c *Contract) decoder(rec *record) value.Decoder {
+	switch {
+	case c.newDecoder != nil:
+		return c.newDecoder()
+	case c.spec.Format == spec.CSV:
+		return &csvDecoder{record: rec, csv: value.CSV{Delimiter: (c.spec.Delimiter + "\x00")[0]}}
+	case c.spec.Format == spec.JSON:
+		return value.JSONDecoder{}
+	}
+	return unloaded{}
+}
+
+func (r *reader) read() {
+	if r.of == r.serial {
+		return
+	}
+	if r.begin(r.serial); r.payload != nil {
+		r.end(r.decoder.Value(&r.tree, r.payload), r.debezium)
+	}
+	r.tombstone = r.payload == nil || r.debezium && r.root.Kind() == value.Null
+}
+
+func (r *reader) key() (value.Value, error) {
+	k := &r.keyPart
+	if k.of != r.serial {
+		if k.begin(r.serial); r.rawKey() != nil {
+			k.end(r.decoder.Key(&k.tree, r.rawKey()), r.debezium)
+		}
+		if k.err != nil && !errors.Is(k.err, value.ErrPending) {
+			k.err = fmt.Errorf("%w: %w", errKey, k.err)
+		}
+	}
+	return k.root, k.err
+}
+
+var errKey = errors.New("the key cannot be read")
+
+func (r *reader) rawKey() []byte { return r.frame.Key(r.row) }
+
+// waiting is not nil if what was asked of the record needs a schema first.
+func (r *reader) waiting() *verdict {
+	for _, d := range [...]*decoded{&r.decoded, &r.keyPart} {
+		if d.of == r.serial && errors.Is(d.err, value.ErrPending) {
+			return undecoded(d.err)
+		}
+	}
+	return nil
+}
+
+func (d *decoded) begin(serial uint64) {
+	d.of, d.root, d.err, d.described = serial, nil, nil, false
+	d.tree.Reset()
+}
+
+func (d *decoded) end(err error, unwrap bool) {
+	if d.err = err; err == nil {
+		d.err = d.tree.Err()
+	}
+	if d.err == nil {
+		if d.root = d.tree.Root(); unwrap {
+			d.unwrap()
+		}
+	}
+}
+
+// unwrap takes the payload out of what Kafka Connect writes with schemas.enable.
+func (d *decoded) unwrap() {
+	schema, payload := d.root.Field("schema"), d.root.Field("payload")
+	if payload != nil && (schema.Kind() == value.Object || schema.Kind() == value.Null) {
+		d.unwrapped.Reset()
+		d.unwrapped.Described(payload, schema)
+		d.root, d.err, d.described = d.unwrapped.Root(), d.unwrapped.Err(), schema.Kind() == value.Object
+	}
+}
+
+// forget drops what points into the frame.
+func (r *reader) forget() { r.decoded, r.keyPart = decoded{}, decoded{} }
+
+type csvDecoder struct {
+	value.JSONDecoder
+	record *record
+	csv    value.CSV
+}
+
+func (d *csvDecoder) Value(t *value.Tree, b []byte) error {
+	return d.csv.Decode(t, d.record.header(value.CSVHeader), b)
+}
+
+// unloaded stands in for the decoder of a contract that was only checked.
+type unloaded struct{}
+
+func (unloaded) Value(*value.Tree, []byte) error { return value.ErrPending }
+func (unloaded) Key(*value.Tree, []byte) error   { return value.ErrPending }

@@ -1,0 +1,107 @@
+package contract
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/twg-io/twg/host/contract/expr"
+	"github.com/twg-io/twg/host/contract/value"
+	"github.com/twg-io/twg/sdk"
+)
+
+// take gives a record that is no tombstone its outcome.
+func (b *builder) take() *verdict {
+	switch r := b.reader; {
+	case r.err != nil:
+		return undecoded(r.err)
+	case r.debezium:
+		return b.takeChange(r.root)
+	default:
+		return b.write(r.root)
+	}
+}
+
+func (b *builder) write(row value.Value) *verdict {
+	return b.settle(b.judge(row))
+}
+
+// settle ends the row in the making as its verdict says.
+func (b *builder) settle(v *verdict) *verdict {
+	switch {
+	case v == nil:
+		b.commit()
+	case v == filtered && b.upsert && b.keyFault() == nil: // or else the key's old row would stay
+		b.commitDelete(true)
+	default:
+		b.takeBack()
+	}
+	return v
+}
+
+// judge makes a row. The filter comes first, so that a record which the user does
+// not want need not fit the columns.
+func (b *builder) judge(row value.Value) *verdict {
+	if !b.root.fits(row.Kind()) {
+		return refuse(sdk.RefusedByContract, "", fmt.Errorf("expected an object, got %s", row.Brief()))
+	}
+	b.hasMore = b.root.fill(row)
+	fault := b.fillCells(false)
+	if b.filter != nil && !fault.pending() {
+		if v := b.applyFilter(); v == filtered || fault == nil {
+			fault = v
+		}
+	}
+	if fault != nil {
+		return fault
+	}
+	if v := b.applyChecks(); v != nil {
+		return v
+	}
+	return b.applyRules()
+}
+
+func (b *builder) applyFilter() *verdict {
+	switch keep, err := b.evaluator.Test(b.filter); {
+	case errors.Is(err, expr.ErrUnknown):
+		return refuse(sdk.RefusedByContract, "filter", errNeedsUnchanged)
+	case err != nil:
+		return refuse(sdk.RefusedByContract, "filter", err)
+	case !keep:
+		return filtered
+	}
+	return nil
+}
+
+func (b *builder) applyChecks() *verdict {
+	for i := range b.cells {
+		if c := &b.cells[i]; c.checks != nil {
+			if fault := c.check(c.buffer, b.rows); fault != "" {
+				v, _ := b.lookUp(c) // it had a value a moment ago
+				return refuse(sdk.RefusedByCheck, c.Name, fmt.Errorf("%s %s", v.Brief(), fault))
+			}
+		}
+	}
+	return nil
+}
+
+// applyRules passes over a rule that only an unchanged column could decide.
+func (b *builder) applyRules() *verdict {
+	for i, p := range b.rules {
+		holds, err := b.evaluator.Test(p)
+		if holds || errors.Is(err, expr.ErrUnknown) {
+			continue
+		}
+		if err == nil {
+			err = fmt.Errorf("%s is false", b.spec.Rules[i].Expr)
+		}
+		return refuse(sdk.RefusedByCheck, b.spec.Rules[i].Name, err)
+	}
+	return nil
+}
+
+func (b *builder) variable(i int) expr.Val {
+	if b.cells[i].err != nil {
+		return nil
+	}
+	return expr.OfColumn(b.cells[i].buffer, b.rows)
+}

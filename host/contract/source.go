@@ -1,0 +1,92 @@
+package contract
+
+import (
+	"errors"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/twg-io/twg/host/contract/spec"
+	"github.com/twg-io/twg/sdk"
+)
+
+// origin is the part of a record that a column is taken from.
+type origin uint8
+
+const (
+	fromValue origin = iota
+	fromKey
+	fromEnvelope
+	fromHeader
+	fromTopic
+	fromPartition
+	fromPosition
+	fromTimestamp
+	fromExpr
+)
+
+var origins = map[string]origin{
+	"value": fromValue, "key": fromKey, "envelope": fromEnvelope, "header": fromHeader,
+	"topic": fromTopic, "partition": fromPartition, "position": fromPosition, "timestamp": fromTimestamp,
+}
+
+type source struct {
+	origin origin
+	// path is the steps of a pointer, or the name of a header.
+	path []string
+}
+
+func sourceOf(c spec.Column) (source, error) {
+	switch {
+	case c.Expr != "" && c.From != "":
+		return source{}, errors.New("a column has either from or expr")
+	case c.Expr != "":
+		return source{origin: fromExpr}, nil
+	case c.From == "":
+		return source{fromValue, []string{c.Name}}, nil
+	case c.From[0] == '/':
+		return parseSource("value:" + c.From)
+	}
+	return parseSource(c.From)
+}
+
+var pointer = regexp.MustCompile(`^/([^~]|~[01])*$`)
+
+func parseSource(from string) (source, error) {
+	name, rest, hasRest := strings.Cut(from, ":")
+	switch o, known := origins[name]; {
+	case o == fromHeader && rest != "":
+		return source{o, []string{rest}}, nil
+	case known && o != fromHeader && !hasRest:
+		return source{origin: o}, nil
+	case known && o < fromHeader && pointer.MatchString(rest):
+		return source{o, steps(rest)}, nil
+	}
+	return source{}, errors.New("write a JSON pointer such as /address/city, or value, key, key:/id, " +
+		"envelope:/op, header:name, topic, partition, position or timestamp")
+}
+
+var (
+	unescapeStep = strings.NewReplacer("~1", "/", "~0", "~")
+	escapeStep   = strings.NewReplacer("/", "~1", "~", "~0")
+)
+
+func steps(pointer string) []string {
+	path := strings.Split(pointer[1:], "/")
+	for i, step := range path {
+		path[i] = unescapeStep.Replace(step)
+	}
+	return path
+}
+
+var typesOfOrigin = map[origin][]sdk.TypeKind{
+	fromTopic:     {sdk.TypeString},
+	fromPartition: {sdk.TypeInt32, sdk.TypeInt64},
+	fromPosition:  {sdk.TypeInt32, sdk.TypeInt64},
+	fromTimestamp: {sdk.TypeTimestamp, sdk.TypeInt64},
+}
+
+func (s source) takes(t sdk.Type) bool {
+	kinds, fixed := typesOfOrigin[s.origin]
+	return !fixed || slices.Contains(kinds, t.Kind)
+}

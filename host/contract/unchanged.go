@@ -1,0 +1,89 @@
+package contract
+
+import (
+	"cmp"
+	"crypto/md5"
+	"encoding/base64"
+	"encoding/hex"
+	"errors"
+	"strings"
+
+	"github.com/twg-io/twg/host/contract/value"
+)
+
+var (
+	errUnchanged      = errors.New("the value is unchanged and was not sent: set REPLICA IDENTITY FULL on the source table")
+	errNeedsUnchanged = errors.New("it needs a value that is unchanged and was not sent: set REPLICA IDENTITY FULL on the source table")
+)
+
+// placeholder is what Debezium sends for a large value that an update left alone,
+// in the forms that it takes for the types of column.
+type placeholder struct{ text, base64, hex, hstore, uuid string }
+
+func newPlaceholder(setting string) *placeholder {
+	text := cmp.Or(setting, "__debezium_unavailable_value")
+	if digits, ok := strings.CutPrefix(text, "hex:"); ok {
+		if b, err := hex.DecodeString(digits); err == nil && len(b) > 0 {
+			text = string(b)
+		}
+	}
+	b, quoted := []byte(text), string(value.AppendQuoted(nil, text))
+	return &placeholder{text, base64.StdEncoding.EncodeToString(b), hex.EncodeToString(b), "{" + quoted + ":" + quoted + "}", nameUUID(b)}
+}
+
+// nameUUID is Java's UUID.nameUUIDFromBytes.
+func nameUUID(name []byte) string {
+	sum := md5.Sum(name)
+	sum[6], sum[8] = sum[6]&0x0f|0x30, sum[8]&0x3f|0x80
+	var t value.Tree
+	t.UUID(sum[:])
+	return t.Root().Spelling()
+}
+
+func (p *placeholder) is(v value.Value) bool {
+	switch v.Kind() {
+	case value.String, value.Bytes:
+		s := v.Text()
+		return s == p.text || s == p.base64 || s == p.hex || s == p.hstore
+	case value.Object:
+		return len(v) == 2 && v.Field(p.text).Text() == p.text
+	case value.List:
+		return len(v) == 2 && (p.is(v[1:]) || v[1:].Spelling() == p.uuid) || p.isNumbers(v)
+	}
+	return false
+}
+
+// isNumbers recognizes a list of the placeholder's bytes.
+func (p *placeholder) isNumbers(list value.Value) bool {
+	if len(list) != 1+len(p.text) {
+		return false
+	}
+	rest := p.text
+	for m := range list.Members() {
+		if n, ok := m.Int(); !ok || n != int64(int8(rest[0])) {
+			return false
+		}
+		rest = rest[1:]
+	}
+	return true
+}
+
+func (b *builder) markUnchanged(column int) {
+	for len(b.unchanged) <= column/8 {
+		b.unchanged = append(b.unchanged, 0)
+	}
+	b.unchanged[column/8] |= 1 << (column % 8)
+}
+
+// otherUnchanged reports that all the leftovers are placeholders.
+func (b *builder) otherUnchanged() bool {
+	if !b.upsert || b.other == nil {
+		return false
+	}
+	for m := range b.root.value.Members() {
+		if s := b.root.child(m.Name()); (s == nil || !s.whole) && !b.placeholder.is(m) {
+			return false
+		}
+	}
+	return true
+}
