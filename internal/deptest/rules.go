@@ -61,7 +61,10 @@ var rules = []rule{
 	{
 		"gRPC and protobuf stay behind internal/wire, so that a carrier can be replaced",
 		except("internal", "sdk/serve", "host/plugins"),
-		func(_, imp string) bool { return below("google.golang.org")(imp) },
+		func(pkg, imp string) bool {
+			readsRecords := pkg == "host/contract/protobuf" && below("google.golang.org/protobuf")(imp)
+			return below("google.golang.org")(imp) && !readsRecords
+		},
 	},
 	{
 		"leaves under host do not know each other; host/pipeline composes them",
@@ -97,8 +100,9 @@ var rules = []rule{
 	{
 		"drivers of outside systems belong to plugins, not to the host or the sdk; the broker for trying twg out is one",
 		func(pkg string) bool { return below("host", "sdk", "internal")(pkg) && pkg != "internal/devkafka" },
-		func(_, imp string) bool {
-			return below("github.com/twmb", "github.com/parquet-go", "github.com/jackc", "database/sql")(imp)
+		func(pkg, imp string) bool {
+			fetchesSchemas := pkg == "host/contract/registry" && imp == "github.com/twmb/franz-go/pkg/sr"
+			return below("github.com/twmb", "github.com/parquet-go", "github.com/jackc", "database/sql")(imp) && !fetchesSchemas
 		},
 	},
 	{

@@ -1,0 +1,126 @@
+// Package protobuf reads Protocol Buffers into values.
+//
+// It walks the wire itself: a dynamic message costs a hundred times the two bytes
+// that can ask for it, and takes a field of the wrong type for an absent one.
+package protobuf
+
+import (
+	"context"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/bufbuild/protocompile"
+	"github.com/bufbuild/protocompile/parser"
+	"github.com/bufbuild/protocompile/reporter"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
+	"google.golang.org/protobuf/types/descriptorpb"
+)
+
+// maxBraces bounds the nesting of a file, because the compiler recurses.
+const maxBraces = 100_000
+
+// File is a compiled .proto file. It does not change.
+type File struct {
+	desc protoreflect.FileDescriptor
+	// messages has those of the file, and the imported ones that they use.
+	messages map[protoreflect.FullName]*Message
+}
+
+// Compile compiles the file of a name. Read is asked for it and for its imports,
+// of which the well-known ones may be missing.
+func Compile(ctx context.Context, name string, read func(name string) (string, error)) (*File, error) {
+	resolve := func(name string) (protocompile.SearchResult, error) {
+		text, err := read(name)
+		if err != nil {
+			if text = builtIn[name]; text == "" {
+				return protocompile.SearchResult{}, err
+			}
+		}
+		return source(name, text)
+	}
+	compiler := protocompile.Compiler{
+		Resolver:       protocompile.WithStandardImports(protocompile.ResolverFunc(resolve)),
+		SourceInfoMode: protocompile.SourceInfoStandard,
+		MaxParallelism: 1,
+	}
+	files, err := compiler.Compile(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	return plan(files[0], &File{}), nil
+}
+
+// source takes the three forms in which registries hand a file out.
+func source(name, text string) (protocompile.SearchResult, error) {
+	if serialized, err := base64.StdEncoding.DecodeString(text); err == nil {
+		file := &descriptorpb.FileDescriptorProto{}
+		err := proto.Unmarshal(serialized, file)
+		file.Name = &name
+		return protocompile.SearchResult{Proto: file}, err
+	}
+	if strings.Count(text, "{")+strings.Count(text, "<") > maxBraces {
+		return protocompile.SearchResult{}, fmt.Errorf("%s has more than %d blocks", name, maxBraces)
+	}
+	if strings.Contains(text, "option map_entry") {
+		return withMapEntries(name, text)
+	}
+	return protocompile.SearchResult{Source: strings.NewReader(text)}, nil
+}
+
+// withMapEntries reads a file that was printed from a descriptor, with a message
+// for the entries of each map. Compilers reject that as source.
+func withMapEntries(name, text string) (protocompile.SearchResult, error) {
+	faults := reporter.NewHandler(nil)
+	tree, err := parser.Parse(name, strings.NewReader(text), faults)
+	if err != nil {
+		return protocompile.SearchResult{}, err
+	}
+	parsed, err := parser.ResultFromAST(tree, false, faults)
+	if err != nil {
+		return protocompile.SearchResult{}, err
+	}
+	markMapEntries(parsed.FileDescriptorProto().GetMessageType())
+	return protocompile.SearchResult{Proto: parsed.FileDescriptorProto()}, nil
+}
+
+func markMapEntries(messages []*descriptorpb.DescriptorProto) {
+	marks := func(o *descriptorpb.UninterpretedOption) bool {
+		return o.GetName()[0].GetNamePart() == "map_entry" && o.GetIdentifierValue() == "true"
+	}
+	for _, m := range messages {
+		if slices.ContainsFunc(m.GetOptions().GetUninterpretedOption(), marks) {
+			m.Options = &descriptorpb.MessageOptions{MapEntry: new(true)}
+		}
+		markMapEntries(m.GetNestedType())
+	}
+}
+
+// Select returns the message of a full name, or the first one without a name.
+func (f *File) Select(name string) (*Message, error) {
+	if f.desc.Messages().Len() == 0 {
+		return nil, errors.New("the schema has no message")
+	}
+	if name == "" {
+		name = string(f.desc.Messages().Get(0).FullName())
+	}
+	if m := f.messages[protoreflect.FullName(name)]; m != nil {
+		return m, nil
+	}
+	return nil, fmt.Errorf("the schema describes %q, not %q", f.Messages(), name)
+}
+
+// Messages names the messages at the top of the file.
+func (f *File) Messages() (names []string) {
+	for i := range f.desc.Messages().Len() {
+		names = append(names, string(f.desc.Messages().Get(i).FullName()))
+	}
+	return names
+}
+
+// As returns a file that decodes what f wrote the way reader describes it: with the
+// reader's names for renamed fields, and its defaults for missing ones.
+func (f *File) As(reader *File) *File { return plan(f.desc, reader) }

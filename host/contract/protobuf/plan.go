@@ -1,0 +1,107 @@
+package protobuf
+
+import (
+	"google.golang.org/protobuf/encoding/protowire"
+	"google.golang.org/protobuf/reflect/protoreflect"
+)
+
+// Message is what decoding needs to know about a type of message.
+type Message struct {
+	Name     string
+	desc     protoreflect.MessageDescriptor
+	fields   []field
+	byNumber map[protowire.Number]int32
+	oneofs   int
+	// known is set for a message that stands for a simpler value.
+	known *wellKnown
+}
+
+type field struct {
+	desc    protoreflect.FieldDescriptor
+	name    string
+	kind    protoreflect.Kind
+	message *Message
+	// oneof counts from 1.
+	oneof                     int
+	repeated, isMap, required bool
+	// nullable says that the field has no value when it is absent; else it has preset.
+	nullable bool
+	preset   cell
+}
+
+type planner struct{ file, reader *File }
+
+func plan(desc protoreflect.FileDescriptor, reader *File) *File {
+	p := planner{&File{desc: desc, messages: map[protoreflect.FullName]*Message{}}, reader}
+	p.all(desc.Messages())
+	return p.file
+}
+
+func (p planner) all(messages protoreflect.MessageDescriptors) {
+	for i := range messages.Len() {
+		p.message(messages.Get(i))
+		p.all(messages.Get(i).Messages())
+	}
+}
+
+func (p planner) message(desc protoreflect.MessageDescriptor) *Message {
+	name := desc.FullName()
+	if m := p.file.messages[name]; m != nil {
+		return m
+	}
+	m := &Message{Name: string(name), desc: desc, byNumber: map[protowire.Number]int32{}, known: recognize(desc)}
+	p.file.messages[name] = m
+	for i := range desc.Fields().Len() {
+		f := p.field(desc.Fields().Get(i))
+		m.fields, m.byNumber[f.desc.Number()], m.oneofs = append(m.fields, f), int32(i), max(m.oneofs, f.oneof)
+	}
+	if reader := p.reader.messages[name]; reader != nil && m.known == nil {
+		m.adapt(reader)
+	}
+	return m
+}
+
+func (p planner) field(desc protoreflect.FieldDescriptor) field {
+	f := field{
+		desc: desc, name: string(desc.Name()), kind: desc.Kind(), isMap: isMap(desc),
+		repeated: desc.Cardinality() == protoreflect.Repeated, required: desc.Cardinality() == protoreflect.Required,
+	}
+	if oneof := desc.ContainingOneof(); oneof != nil && !oneof.IsSynthetic() {
+		f.oneof = oneof.Index() + 1
+	}
+	f.nullable = f.oneof > 0 || desc.HasPresence() && !desc.HasDefault() && !f.required
+	if desc.Message() != nil {
+		f.message = p.message(desc.Message())
+	} else if !f.repeated {
+		f.preset = defaultCell(desc)
+	}
+	return f
+}
+
+// isMap checks the entry too, because a registered descriptor can claim anything.
+func isMap(desc protoreflect.FieldDescriptor) bool {
+	if !desc.IsMap() {
+		return false
+	}
+	entry := desc.Message().Fields()
+	return entry.Len() == 2 && entry.Get(0).Number() == 1 && entry.Get(0).Message() == nil
+}
+
+// adapt matches fields by name before number, because Kafka Connect numbers a
+// table's columns anew when one is dropped.
+func (m *Message) adapt(reader *Message) {
+	for _, wanted := range reader.fields {
+		if m.desc.Fields().ByName(wanted.desc.Name()) != nil {
+			continue
+		}
+		if i, ok := m.byNumber[wanted.desc.Number()]; ok && m.fields[i].renamedTo(wanted) {
+			m.fields[i].name = wanted.name
+		} else if !wanted.required {
+			m.fields = append(m.fields, wanted)
+		}
+	}
+}
+
+func (f *field) renamedTo(wanted field) bool {
+	return wanted.desc.ContainingMessage().Fields().ByName(f.desc.Name()) == nil && wireTypes[f.kind] == wireTypes[wanted.kind]
+}
