@@ -1,0 +1,63 @@
+package registry
+
+import (
+	"errors"
+	"net/http"
+	"strconv"
+	"time"
+
+	"github.com/twg-io/twg/host/contract/spec"
+)
+
+const (
+	// requestTimeout includes all attempts.
+	requestTimeout = 10 * time.Second
+	attempts       = 3
+	firstPause     = 200 * time.Millisecond
+	longestPause   = 4 * time.Second
+	maxRedirects   = 5
+)
+
+func network(r spec.Registry) (http.RoundTripper, error) {
+	config, err := tlsConfig(r)
+	return &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: config, IdleConnTimeout: 10 * time.Second}, err
+}
+
+// sameOrigin keeps credentials from following a redirect elsewhere.
+func sameOrigin(next *http.Request, earlier []*http.Request) error {
+	if first := earlier[0].URL; next.URL.Scheme != first.Scheme || next.URL.Host != first.Host || len(earlier) > maxRedirects {
+		return errors.New("the registry redirects elsewhere; set the url to its final address")
+	}
+	return nil
+}
+
+// retrying repeats requests that found the registry busy, and bounds the answer.
+type retrying struct{ next http.RoundTripper }
+
+func (r retrying) RoundTrip(req *http.Request) (*http.Response, error) {
+	for attempt := 1; ; attempt++ {
+		answer, err := r.next.RoundTrip(req)
+		if err != nil {
+			return nil, err
+		}
+		if attempt == attempts || !transient(answer.StatusCode) {
+			answer.Body = http.MaxBytesReader(nil, answer.Body, maxBytes)
+			return answer, nil
+		}
+		answer.Body.Close()
+		select {
+		case <-time.After(pause(attempt, answer.Header)):
+		case <-req.Context().Done():
+			return nil, req.Context().Err()
+		}
+	}
+}
+
+func transient(status int) bool {
+	return status == http.StatusTooManyRequests || status == http.StatusRequestTimeout || status >= 500
+}
+
+func pause(attempt int, h http.Header) time.Duration {
+	seconds, _ := strconv.ParseUint(h.Get("Retry-After"), 10, 16)
+	return min(max(firstPause<<(attempt-1), time.Duration(seconds)*time.Second), longestPause)
+}
