@@ -8,7 +8,6 @@ import (
 
 	"github.com/twg-io/twg/host/contract/column"
 	"github.com/twg-io/twg/host/contract/expr"
-	"github.com/twg-io/twg/host/contract/spec"
 	"github.com/twg-io/twg/host/contract/value"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/table"
@@ -53,7 +52,7 @@ type cell struct {
 
 func newBuilder(c *Contract, mode Mode, r *reader) *builder {
 	b := &builder{Contract: c, upsert: mode == Upsert && c.key != nil, reader: r, root: newSlot("", ""), schema: table.Schema(c.table)}
-	b.root.anyCase, b.dialect.Decimals = c.spec.Format == spec.CSV, c.spec.Decimals
+	b.dialect.Decimals = c.spec.Decimals
 	b.evaluator = expr.NewEvaluator(b.variable)
 	if c.debezium() {
 		b.placeholder = newPlaceholder(c.spec.Placeholder)

@@ -21,11 +21,12 @@ const OtherColumn = "other"
 
 // Contract is a compiled contract. It does not change.
 type Contract struct {
-	spec         spec.Contract
-	newDecoder   func() value.Decoder
-	table        sdk.Contract
-	fields       []*field
-	key          []int
+	spec       spec.Contract
+	newDecoder func() value.Decoder
+	table      sdk.Contract
+	fields     []*field
+	// key and checked number the fields of the primary key and those with checks.
+	key, checked []int
 	when, filter *expr.Program
 	rules        []*expr.Program
 }
@@ -52,6 +53,8 @@ func Compile(s spec.Contract, o Options) (*Contract, Problems) {
 func (c *Contract) Table() sdk.Contract { return c.table }
 
 func (c *Contract) debezium() bool { return c.spec.Envelope == "debezium" }
+
+func (c *Contract) plainJSON() bool { return c.spec.Format == spec.JSON && c.newDecoder == nil }
 
 // version leaves out comments, credentials and where a schema is kept.
 func version(s spec.Contract, o Options) string {

@@ -52,8 +52,7 @@ func (s *Set) NewConverter(mode Mode) *Converter {
 // readerFor lets contracts that read alike decode a record once.
 func (cv *Converter) readerFor(c *Contract) *reader {
 	for _, b := range cv.builders {
-		if b.newDecoder == nil && c.newDecoder == nil && b.spec.Format == c.spec.Format &&
-			b.spec.Envelope == c.spec.Envelope && b.spec.Delimiter == c.spec.Delimiter {
+		if b.plainJSON() && c.plainJSON() && b.debezium() == c.debezium() {
 			return b.reader
 		}
 	}

@@ -37,6 +37,9 @@ func (c *compiler) compileColumns() {
 		} else {
 			s.Type = sdk.Type{Kind: sdk.TypeJSON} // expressions may do anything with it
 		}
+		if f.checks != nil {
+			c.checked = append(c.checked, len(c.fields))
+		}
 		if unique {
 			c.fields, c.table.Columns = append(c.fields, f), append(c.table.Columns, s.Column)
 		}

@@ -42,7 +42,7 @@ func (l *leftovers) addMembers(s *slot, v value.Value) bool {
 	for m := range v.Members() {
 		switch {
 		case v.Kind() == value.Object:
-			l.addMember(s, s.child(m.Name()), m.Name(), m)
+			l.addMember(s, s.byName[m.Name()], m.Name(), m)
 		case s.each != nil:
 			l.addMember(s, s.each, strconv.Itoa(i), m)
 		default:

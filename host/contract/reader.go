@@ -41,7 +41,7 @@ func (c *Contract) decoder(rec *record) value.Decoder {
 	case c.newDecoder != nil:
 		return c.newDecoder()
 	case c.spec.Format == spec.CSV:
-		return &csvDecoder{record: rec, csv: value.CSV{Delimiter: (c.spec.Delimiter + "\x00")[0]}}
+		return newCSVDecoder(c, rec)
 	case c.spec.Format == spec.JSON:
 		return value.JSONDecoder{}
 	}
@@ -118,6 +118,19 @@ type csvDecoder struct {
 	value.JSONDecoder
 	record *record
 	csv    value.CSV
+}
+
+func newCSVDecoder(c *Contract, rec *record) *csvDecoder {
+	d := &csvDecoder{record: rec}
+	if c.spec.Delimiter != "" {
+		d.csv.Delimiter = c.spec.Delimiter[0]
+	}
+	for _, f := range c.fields {
+		if f.origin == fromValue && f.path != nil {
+			d.csv.Expected = append(d.csv.Expected, f.path[0])
+		}
+	}
+	return d
 }
 
 func (d *csvDecoder) Value(t *value.Tree, b []byte) error {

@@ -73,12 +73,11 @@ func (b *builder) applyFilter() *verdict {
 }
 
 func (b *builder) applyChecks() *verdict {
-	for i := range b.cells {
-		if c := &b.cells[i]; c.checks != nil {
-			if fault := c.check(c.buffer, b.rows); fault != "" {
-				v, _ := b.lookUp(c) // it had a value a moment ago
-				return refuse(sdk.RefusedByCheck, c.Name, fmt.Errorf("%s %s", v.Brief(), fault))
-			}
+	for _, i := range b.checked {
+		c := &b.cells[i]
+		if fault := c.check(c.buffer, b.rows); fault != "" {
+			v, _ := b.lookUp(c) // it had a value a moment ago
+			return refuse(sdk.RefusedByCheck, c.Name, fmt.Errorf("%s %s", v.Brief(), fault))
 		}
 	}
 	return nil

@@ -2,7 +2,6 @@ package contract
 
 import (
 	"strconv"
-	"strings"
 
 	"github.com/twg-io/twg/host/contract/value"
 	"github.com/twg-io/twg/sdk"
@@ -22,9 +21,7 @@ type slot struct {
 	each *slot
 	// used says that a column takes the value, and whole that it keeps all of it.
 	used, whole bool
-	// anyCase matches names as people type the headers of CSV.
-	anyCase bool
-	pointer string
+	pointer     string
 	// reported are the names without a slot that were noted as new.
 	reported map[string]bool
 }
@@ -59,36 +56,13 @@ func (s *slot) use(t sdk.Type) {
 	}
 }
 
-func (s *slot) child(name string) *slot {
-	if c := s.byName[name]; c != nil || !s.anyCase {
-		return c
-	}
-	for _, c := range s.children {
-		if strings.EqualFold(c.name, name) && s.firstLike(c.name) == name {
-			return c
-		}
-	}
-	return nil
-}
-
-// firstLike is the one field that stands for a name: itself, or the first in another case.
-func (s *slot) firstLike(name string) string {
-	if s.value.Field(name) == nil {
-		for m := range s.value.Members() {
-			if strings.EqualFold(m.Name(), name) {
-				return m.Name()
-			}
-		}
-	}
-	return name
-}
-
 // fill gives s and all below it their values. It reports whether some part of v
 // may have no column.
 func (s *slot) fill(v value.Value) (more bool) {
 	s.value = v
+	nested := false
 	for _, c := range s.children {
-		c.value = nil
+		c.value, nested = nil, nested || !c.leaf()
 	}
 	switch v.Kind() {
 	case value.Object:
@@ -98,12 +72,16 @@ func (s *slot) fill(v value.Value) (more bool) {
 	default:
 		more = v.Kind() > value.Null
 	}
+	return (nested && s.fillBelow() || more) && !s.whole
+}
+
+func (s *slot) leaf() bool { return s.whole && s.children == nil }
+
+func (s *slot) fillBelow() (more bool) {
 	for _, c := range s.children {
-		if c.children != nil || !c.whole {
-			more = c.fill(c.value) || more
-		}
+		more = !c.leaf() && c.fill(c.value) || more
 	}
-	return more && !s.whole
+	return more
 }
 
 func (s *slot) fillFields(v value.Value) (more bool) {
@@ -111,7 +89,7 @@ func (s *slot) fillFields(v value.Value) (more bool) {
 	for m := range v.Members() {
 		c := *guess
 		if c == nil || c.name != m.Name() {
-			if c = s.child(m.Name()); c == nil {
+			if c = s.byName[m.Name()]; c == nil {
 				more = true
 				continue
 			}

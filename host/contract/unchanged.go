@@ -81,7 +81,7 @@ func (b *builder) otherUnchanged() bool {
 		return false
 	}
 	for m := range b.root.value.Members() {
-		if s := b.root.child(m.Name()); (s == nil || !s.whole) && !b.placeholder.is(m) {
+		if s := b.root.byName[m.Name()]; (s == nil || !s.whole) && !b.placeholder.is(m) {
 			return false
 		}
 	}

@@ -40,10 +40,9 @@ func (b *Buffer) validity() *memory.Buffer {
 	return memory.NewBufferBytes(bits)
 }
 
-// packed has no spare capacity, in which Arrow would find padding that is not zero.
 func (b *Buffer) packed() []byte {
 	if b.typ.Kind != sdk.TypeBool {
-		return b.data[:len(b.data):len(b.data)]
+		return b.data
 	}
 	bits := make([]byte, (b.n+7)/8)
 	for i, set := range b.data {

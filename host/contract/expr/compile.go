@@ -19,7 +19,7 @@ import (
 const costLimit = 100_000
 
 var library = sync.OnceValues(func() (*cel.Env, error) {
-	return cel.NewEnv(append(decimalFunctions(), dateFunction(),
+	return cel.NewEnv(append(decimalFunctions(), dateFunction(), nullConstant(),
 		cel.OptionalTypes(), ext.Strings(), ext.Math(), cel.CrossTypeNumericComparisons(true),
 		cel.ASTValidators(cel.ValidateDurationLiterals(), cel.ValidateTimestampLiterals(), cel.ValidateRegexLiterals()),
 	)...)
@@ -41,7 +41,7 @@ func Compile(text string, variables []sdk.Column, want sdk.Type) (*Program, *Err
 	if err != nil {
 		return nil, wholeError("%v", err)
 	}
-	ast, issues := env.Compile(text)
+	ast, issues := check(env, text)
 	if issues.Err() != nil {
 		return nil, firstIssue(text, issues)
 	}
@@ -62,7 +62,7 @@ func newEnv(variables []sdk.Column) (*cel.Env, error) {
 	options := []cel.EnvOption{cel.CustomTypeProvider(p)}
 	for _, v := range variables {
 		if identifier.MatchString(v.Name) {
-			options = append(options, cel.Variable(v.Name, p.typeOf(v.Type, v.Nullable)))
+			options = append(options, cel.Variable(v.Name, p.typeOf(v.Type)))
 		}
 	}
 	return base.Extend(options...)
@@ -88,7 +88,7 @@ func plan(env *cel.Env, ast *cel.Ast, variables []sdk.Column) (*Program, *Error)
 	if err == nil && estimate.Min > costLimit {
 		return nil, wholeError("the expression takes at least %d steps, and the limit is %d", estimate.Min, costLimit)
 	}
-	if err != nil || estimate.Max > costLimit { // counting is slow, so only where it can matter
+	if multipliesWork(ast) { // counting is slow, so only where it can matter
 		options = append(options, cel.CostLimit(costLimit))
 	}
 	program, err := env.Program(ast, options...)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"iter"
 	"maps"
+	"slices"
 	"strings"
 
 	"cel.dev/cel-go/cel"
@@ -76,10 +77,28 @@ func (e *Evaluator) explain(err error) error {
 		return ErrUnknown
 	}
 	// CEL has no error of its own for null.
-	if text := err.Error(); e.null != "" && (strings.Contains(text, "no such") || strings.Contains(text, "null")) {
+	if text := strings.ToLower(err.Error()); e.null != "" && (strings.Contains(text, "no such") || strings.Contains(text, "null")) {
 		return fmt.Errorf("%w: test for %s == null first", ErrNull, e.null)
 	}
+	if strings.Contains(err.Error(), "no such") && slices.ContainsFunc(slices.Collect(maps.Values(e.cache)), hasNull) {
+		return fmt.Errorf("%w: test fields and elements for null first", ErrNull)
+	}
 	return err
+}
+
+// hasNull looks into lists and structs, but not into objects of JSON, where a
+// value of another type is as likely a cause.
+func hasNull(v Val) bool {
+	if _, json := v.(*object); json {
+		return false
+	}
+	switch members := v.Value().(type) {
+	case []Val:
+		return slices.ContainsFunc(members, hasNull)
+	case map[Val]Val:
+		return slices.ContainsFunc(slices.Collect(maps.Values(members)), hasNull)
+	}
+	return v.Type() == types.NullType
 }
 
 type activation Evaluator

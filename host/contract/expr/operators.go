@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"cel.dev/cel-go/cel"
+	"cel.dev/cel-go/common/decls"
 	"cel.dev/cel-go/common/operators"
 	"cel.dev/cel-go/common/types"
 )
@@ -63,6 +64,6 @@ func operator(name string, result *cel.Type, op func(decimal, Val) Val) cel.EnvO
 		if err != nil {
 			return nil, err
 		}
-		return cel.Function("@decimal"+name, bound...)(env)
+		return cel.Function("@decimal"+name, append(bound, decls.DisableTypeGuards(true))...)(env)
 	}
 }

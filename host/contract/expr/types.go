@@ -22,16 +22,14 @@ type structs struct {
 	fields map[string]map[string]*cel.Type
 }
 
-func (s *structs) typeOf(t sdk.Type, nullable bool) *cel.Type {
+func (s *structs) typeOf(t sdk.Type) *cel.Type {
 	switch scalar := scalars[t.Kind]; {
 	case t.Kind == sdk.TypeStruct:
 		return s.declare(t)
-	case t.Kind == sdk.TypeList && !nullable: // CEL has no nullable list
-		return cel.ListType(s.typeOf(*t.Elem, true))
+	case t.Kind == sdk.TypeList:
+		return cel.ListType(s.typeOf(*t.Elem))
 	case scalar == nil:
 		return cel.DynType
-	case nullable:
-		return cel.NullableType(scalar)
 	default:
 		return scalar
 	}
@@ -40,7 +38,7 @@ func (s *structs) typeOf(t sdk.Type, nullable bool) *cel.Type {
 func (s *structs) declare(t sdk.Type) *cel.Type {
 	fields := map[string]*cel.Type{}
 	for _, f := range t.Fields {
-		fields[f.Name] = s.typeOf(f.Type, true)
+		fields[f.Name] = s.typeOf(f.Type)
 	}
 	s.fields[t.String()] = fields
 	return cel.ObjectType(t.String())

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -18,6 +19,8 @@ var ErrBlank = errors.New("the line is blank")
 type CSV struct {
 	// Delimiter is zero for whichever of , ; tab and | the header has most of.
 	Delimiter byte
+	// Expected names replace those of the header that differ only in case.
+	Expected []string
 
 	header    string
 	delimiter string
@@ -53,6 +56,9 @@ func (c *CSV) addFields(t *Tree, line string) error {
 		if err = c.addField(t, i, field, quoted); err != nil {
 			return err
 		}
+		if !more && i+1 < len(c.names) && c.names[i+1] != "" {
+			return fmt.Errorf("the line has fewer fields than the header: %d of %d", i+1, len(c.names))
+		}
 	}
 	return t.err
 }
@@ -81,7 +87,18 @@ func (c *CSV) addField(t *Tree, i int, field string, quoted bool) error {
 func (c *CSV) readHeader() error {
 	c.delimiter = string(rune(cmp.Or(c.Delimiter, guessDelimiter(c.header))))
 	c.names = splitHeader(c.header, c.delimiter)
-	return checkNames(c.names)
+	err := checkNames(c.names)
+	for _, name := range c.Expected {
+		c.respell(name)
+	}
+	return err
+}
+
+func (c *CSV) respell(expected string) {
+	i := slices.IndexFunc(c.names, func(name string) bool { return strings.EqualFold(name, expected) })
+	if i >= 0 && !slices.Contains(c.names, expected) && !slices.Contains(c.Expected, c.names[i]) {
+		c.names[i] = expected
+	}
 }
 
 func guessDelimiter(header string) byte {

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"math/bits"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/go-json-experiment/json/jsontext"
@@ -30,8 +31,32 @@ func (sc *scanner) quoted(s string, start int) (string, int) {
 			}
 			break
 		}
+		if i-start == 32 {
+			return sc.long(s, start, i)
+		}
 	}
 	return sc.unusual(s, start, i)
+}
+
+// long reads the rest of a string for which vector instructions pay.
+func (sc *scanner) long(s string, start, plain int) (string, int) {
+	end := plain + strings.IndexByte(s[plain:], '"')
+	if end > plain && strings.IndexByte(s[plain:end], '\\') < 0 && printableASCII(sc.b[start:end]) {
+		return s[start:end], end + 1
+	}
+	return sc.unusual(s, start, plain)
+}
+
+// printableASCII needs at least 32 bytes.
+func printableASCII(b []byte) bool {
+	const spaces = lowBits * ' '
+	var bad uint64
+	for i := 0; i < len(b); i += 32 {
+		block, le := (*[32]byte)(b[min(i, len(b)-32):]), binary.LittleEndian
+		w, x, y, z := le.Uint64(block[:]), le.Uint64(block[8:]), le.Uint64(block[16:]), le.Uint64(block[24:])
+		bad |= w | x | y | z | (w - spaces) | (x - spaces) | (y - spaces) | (z - spaces)
+	}
+	return bad&highBits == 0
 }
 
 // unusual reads the rest of a string that is plain ASCII up to plain.
