@@ -23,6 +23,9 @@ type Config struct {
 	Pipeline string
 	Owner    string // host name and process, for people
 	Sink     sdk.Sink
+	// Follows: recovery delivers everything. The lane opens no session, and only
+	// keeps the live floor at raw's frontier.
+	Follows bool
 	// DurableFlush: the sink's receipts promise nothing. They only release the
 	// buffer, and coverage follows what the sink says that it has flushed.
 	DurableFlush bool
@@ -110,6 +113,7 @@ type stream struct {
 // Status is where a lane stands. Counts are of this process.
 type Status struct {
 	Name      string
+	Follows   bool  // as in Config
 	Buffered  int64 // bytes
 	Open      bool  // a session is
 	Delivered int64 // rows that the sink answered
@@ -143,7 +147,7 @@ func New(cfg Config) *Lane {
 	}
 	signal := func() chan struct{} { return make(chan struct{}, 1) }
 	return &Lane{cfg: cfg, log: cfg.Logger.With("sink", cfg.Name), wakeWriter: signal(), wakeFlusher: signal(), wakeRecorder: signal(),
-		wakeDrain: signal(), recording: signal(), streams: map[sdk.Stream]*stream{}, later: map[*piece]struct{}{}, stat: Status{Name: cfg.Name}}
+		wakeDrain: signal(), recording: signal(), streams: map[sdk.Stream]*stream{}, later: map[*piece]struct{}{}, stat: Status{Name: cfg.Name, Follows: cfg.Follows}}
 }
 
 func wake(c chan struct{}) {
@@ -176,6 +180,10 @@ func (l *Lane) stream(s sdk.Stream) *stream {
 // calls b.Free when it is done with the frame, at once if it sheds the batch.
 // Its spans' epochs must be zero: they are raw's.
 func (l *Lane) Offer(b *sdk.Batch, rows []sdk.RowRange) {
+	if l.cfg.Follows {
+		b.Release()
+		return
+	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	weight := l.cfg.Weigh(b)

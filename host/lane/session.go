@@ -60,6 +60,9 @@ func (l *Lane) Run(ctx context.Context) {
 	defer l.discard()
 	defer wg.Wait()
 	wg.Go(func() { l.record(ctx) })
+	if l.cfg.Follows {
+		return
+	}
 	var first [8]byte
 	rand.Read(first[:]) // never fails
 	id := binary.BigEndian.Uint64(first[:]) >> 2

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/twg-io/twg/host/flow"
+	"github.com/twg-io/twg/host/typed"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -94,8 +95,9 @@ func (c *control) see(waiting int64) {
 	}
 }
 
-// answered notes what a receipt says of the sink's writes.
-func (c *control) answered(outcomes []sdk.Outcome) {
+// answered notes what a receipt says of the sink's writes. During a rewind, refusals
+// only follow from the one that began it.
+func (c *control) answered(outcomes []sdk.Outcome, rewinding bool) {
 	refused := -1
 	for i := range outcomes {
 		switch outcomes[i].Kind {
@@ -105,7 +107,9 @@ func (c *control) answered(outcomes []sdk.Outcome) {
 			c.adm.Acked()
 			return
 		case sdk.Retryable:
-			refused = i
+			if !rewinding && !typed.Routine(outcomes[i]) {
+				refused = i
+			}
 		}
 	}
 	if refused >= 0 {
@@ -117,7 +121,7 @@ func (c *control) answered(outcomes []sdk.Outcome) {
 // What ends a session is said there.
 func (p *Pipeline) answered(outcomes []sdk.Outcome) {
 	before := p.flow.failures
-	p.flow.answered(outcomes)
+	p.flow.answered(outcomes, p.out.rewinding())
 	switch now := p.flow.failures; {
 	case before == 0 && now > 0:
 		p.log.Warn("the sink refuses what it was sent; it is sent again until it is taken", "error", p.flow.failing)

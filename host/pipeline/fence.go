@@ -58,7 +58,10 @@ func (p *Pipeline) secondReader(s sdk.Stream, reason string) error {
 
 // startAgain ends a stream's run, here and at the source, and starts the
 // stream anew. While the source still has the run it would refuse a proof.
-func (p *Pipeline) startAgain(st *stream, prove bool) {
+func (p *Pipeline) startAgain(st *stream, prove bool) { p.startAgainAfter(st, prove, nil) }
+
+// startAgainAfter leaves the stream unread until ready, if there is one, is closed.
+func (p *Pipeline) startAgainAfter(st *stream, prove bool, ready <-chan struct{}) {
 	run := st.run
 	p.endRun(st)
 	src := p.src
@@ -70,6 +73,12 @@ func (p *Pipeline) startAgain(st *stream, prove bool) {
 		defer cancel()
 		if err := src.reader.Drop(ctx, []uint64{run}); err != nil {
 			p.log.Debug("drop", "error", err)
+		}
+		if ready != nil {
+			select {
+			case <-ready:
+			case <-src.life.Done():
+			}
 		}
 		p.box.post(func() {
 			if p.live(st) && p.src == src && p.stopping == nil {

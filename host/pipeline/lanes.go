@@ -27,9 +27,9 @@ func (p *Pipeline) newLanes() {
 		p.meters = append(p.meters, m)
 		p.lanes = append(p.lanes, lane.New(lane.Config{
 			Sent: m.sent, Answered: m.answered,
-			Name: s.Name, Pipeline: p.cfg.Name, Owner: p.cfg.Owner, Sink: s.Sink, DurableFlush: s.Caps.FlushesLater(), Store: store,
+			Name: s.Name, Pipeline: p.cfg.Name, Owner: p.cfg.Owner, Sink: p.liveSink(s), Follows: s.Caps.Upserts, DurableFlush: s.Caps.FlushesLater(), Store: store,
 			Check: p.checkOf(s, s.Sink), CheckEvery: recovery.CheckEvery,
-			Buffer: orDefault(s.Buffer, DefaultLaneBuffer), Weigh: p.charge, Attempts: orDefault(s.Attempts, DefaultLaneAttempts),
+			Buffer: orDefault(s.Buffer, DefaultLaneBuffer), Weigh: p.charge, Attempts: s.attempts(),
 			MaxAckDelay: p.cfg.MaxAckDelay, FileAge: s.FileAge, Patient: p.cfg.UntilCaughtUp, Limits: p.cfg.Limits, Logger: p.log,
 		}))
 	}

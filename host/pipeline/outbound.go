@@ -20,6 +20,7 @@ type outbound struct {
 	unasked  unasked
 	askedAt  time.Time // of the oldest Flush that is not answered
 	fails    int
+	resumeAt time.Time // during a rewind: when it may end
 }
 
 // sending is one batch under one seq, until each of its spans is answered.
@@ -51,7 +52,7 @@ func (o *outbound) remove(it *item) {
 // send gives an item's open parts to the session; with none open it waits.
 func (p *Pipeline) send(it *item) {
 	o := &p.out
-	if o.ses == nil || it.batch == nil {
+	if o.ses == nil || it.batch == nil || o.rewinding() {
 		return
 	}
 	faultpoint.Hit("track")
@@ -72,6 +73,10 @@ func (p *Pipeline) send(it *item) {
 
 // sendLater sends what was retryable again, after a pause.
 func (p *Pipeline) sendLater(it *item) {
+	if p.cfg.SinkCaps.Upserts {
+		p.rewind(it)
+		return
+	}
 	it.attempts++
 	if now := time.Now(); !p.at.sinkRetry.After(now) {
 		p.at.sinkRetry = now.Add(backoff(it.attempts))
@@ -133,8 +138,7 @@ func (o *outbound) dropRun(p *Pipeline, run uint64) {
 	})
 }
 
-// sessionUp sends everything that is open in a new session, in the order of
-// its positions.
+// sessionUp sends everything that is open in a new session.
 func (p *Pipeline) sessionUp(ses *session) {
 	o := &p.out
 	p.stat.SinkReached, p.stat.SinkError, p.stat.Observed.SinkSince = true, nil, time.Time{}
@@ -142,9 +146,7 @@ func (p *Pipeline) sessionUp(ses *session) {
 	if len(o.items) == 0 {
 		p.flow.writesWork() // nothing is there to be written, and to prove it
 	}
-	for _, it := range o.items {
-		p.send(it)
-	}
+	p.sendAll()
 }
 
 // sessionDown: whatever was not answered is open again.
@@ -164,7 +166,7 @@ func (p *Pipeline) sessionDown(ses *session, err error) {
 			return true
 		})
 	}
-	if p.stopping != nil {
+	if p.stopping != nil || p.haltForRefusals(err) {
 		return
 	}
 	p.stat.SinkRestarts++

@@ -19,6 +19,7 @@ import (
 	"github.com/twg-io/twg/host/ackgate"
 	"github.com/twg-io/twg/host/lane"
 	"github.com/twg-io/twg/host/recovery"
+	"github.com/twg-io/twg/host/typed"
 	"github.com/twg-io/twg/internal/grace"
 	"github.com/twg-io/twg/sdk"
 )
@@ -57,6 +58,8 @@ type Config struct {
 	Sink       sdk.Sink
 	SinkCaps   sdk.Capabilities
 	SourceCaps sdk.Capabilities
+	// Tables is set if Sink is typed.
+	Tables *typed.Tables
 	// Role, Secondaries and Recovery are for a Sink with the role primary-raw,
 	// which then must be an sdk.RecoveryStore and an sdk.Replayer.
 	Role        Role
@@ -256,6 +259,7 @@ func (p *Pipeline) loop(ctx, end context.Context) error {
 
 // settle draws the conclusions from whatever has just happened.
 func (p *Pipeline) settle() {
+	p.resumeIfDue()
 	p.flushIfDue()
 	p.commitReady()
 	p.finishRevokes()

@@ -28,16 +28,16 @@ func (p *Pipeline) newWorkers() {
 			continue
 		}
 		var check func(context.Context) error
-		if p.cfg.Role == RoleRecovery || p.cfg.UntilCaughtUp { // else its lane does it, in time
+		if p.cfg.Role == RoleRecovery || p.cfg.UntilCaughtUp || s.Caps.Upserts { // else its lane does it, in time
 			check = p.checkOf(s, s.Recovery)
 		}
 		p.workerNames = append(p.workerNames, s.Name)
 		p.workers = append(p.workers, recovery.New(recovery.Config{
-			Lane: s.Name, Pipeline: p.cfg.Name, Owner: p.cfg.Owner, Raw: raw, Store: store, Sink: s.Recovery, DurableFlush: s.Caps.FlushesLater(), Limits: p.cfg.Limits,
-			OwnCoverage: s.Caps.OwnCoverage, Check: check,
+			Lane: s.Name, Pipeline: p.cfg.Name, Owner: p.cfg.Owner, Raw: raw, Store: store, Sink: p.recoverySink(s), DurableFlush: s.Caps.FlushesLater(), Limits: p.cfg.Limits,
+			OwnCoverage: s.Caps.OwnCoverage, Check: check, InOrder: recovery.InOrder(s.Recovery, s.Caps),
 			WindowRows: orDefault(c.WindowRows, DefaultWindowRows), WindowDuration: orDefault(c.WindowDuration, DefaultWindowDuration),
 			LeaseTTL: orDefault(c.LeaseTTL, DefaultLeaseTTL), Budget: orDefault(c.Budget, DefaultRecoveryBudget),
-			Interval: orDefault(c.Interval, DefaultInterval), Attempts: orDefault(s.Attempts, DefaultLaneAttempts),
+			Interval: orDefault(c.Interval, DefaultInterval), Attempts: s.attempts(),
 			Yield: p.yieldFor, Stop: p.stopRecovery, Alarm: p.loud, Logger: p.log,
 		}))
 	}

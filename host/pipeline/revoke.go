@@ -123,6 +123,8 @@ func (p *Pipeline) outcome(it *item, o *sdk.Outcome) {
 			st.held.AddHeld(coverage.Interval{From: o.From, Next: o.Next})
 		}
 		p.sawDurable(it, i, it.durable(i, o.From, o.Next))
+	case sdk.Retryable:
+		p.pauseForSchema(o)
 	case sdk.Rejected:
 		p.rejected(o)
 	case sdk.Fenced:

@@ -3,6 +3,7 @@ package pipeline
 import (
 	"time"
 
+	"github.com/twg-io/twg/host/typed"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -29,6 +30,9 @@ type Secondary struct {
 	// used by an ingest host, Sink not by a recovery host: they may be nil.
 	Sink, Recovery sdk.Sink
 	Caps           sdk.Capabilities
+	// Tables is set if the sink is typed. One that upserts follows raw through
+	// Recovery alone, and needs no Sink.
+	Tables *typed.Tables
 	// Buffer bounds the bytes of frames that the lane holds; zero is
 	// DefaultLaneBuffer. A full one sheds.
 	Buffer int64

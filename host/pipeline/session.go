@@ -141,7 +141,7 @@ func (p *Pipeline) pauseOrStop(ctx context.Context, d time.Duration) bool {
 
 // liveSession opens a session and serves it until it fails or is stopped.
 func (p *Pipeline) liveSession(ctx, end context.Context, ses *session) error {
-	w, err := p.cfg.Sink.Open(ctx, sdk.Session{
+	w, err := p.cfg.Gate().Open(ctx, sdk.Session{
 		ID: ses.id, Role: sdk.RoleGating, Pipeline: p.cfg.Name, Owner: p.cfg.Owner, Limits: p.cfg.Limits, Granularity: p.sinkGranularity(),
 		Report:  func(r sdk.Receipt) { p.box.post(func() { p.receipt(ses, r) }) },
 		Flushed: func(uint64) {}, // a sink that gates is durable

@@ -45,7 +45,7 @@ type moments struct {
 func (p *Pipeline) waits() []Wait {
 	var all []Wait
 	if p.cfg.Role != RoleRecovery {
-		source, sink := p.commitWait(), p.sinkWait()
+		source, sink := p.commitWait(), cmp.Or(schemaWait(p.cfg.Tables, ""), p.sinkWait())
 		if p.stopping == nil {
 			source = cmp.Or(p.openingWait(), p.streamsWait(), source, p.budgetWait())
 		}
@@ -140,10 +140,15 @@ func (p *Pipeline) receiptWait() Wait {
 }
 
 func (p *Pipeline) secondaryWaits() (all []Wait) {
-	for _, l := range p.lanes {
+	for i, l := range p.lanes {
 		if s := l.Status(); !s.Open && s.Err != nil && p.stopping == nil {
 			all = append(all, Wait{Part: PartSink, Lane: s.Name, Reason: "reopening after: " + s.Err.Error(), Since: s.Failing, Until: s.Retry, Vague: true})
+		} else {
+			all = append(all, schemaWait(p.cfg.Secondaries[i].Tables, s.Name))
 		}
+	}
+	for _, s := range p.cfg.Secondaries[len(p.lanes):] { // of a host that only recovers
+		all = append(all, schemaWait(s.Tables, s.Name))
 	}
 	for i, worker := range p.workers {
 		w := worker.Waiting()

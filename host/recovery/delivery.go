@@ -29,6 +29,15 @@ type delivery struct {
 	// were recorded last.
 	refused  []coverage.Interval
 	recorded time.Time
+	// Of a sink that takes streams in order: where the next span begins, and what
+	// it was led over although raw does not hold it.
+	at     int64
+	passed []coverage.Interval
+}
+
+func (r *Worker) newDelivery(w *sdk.RecoveryWindow, f *search, deadline time.Time) *delivery {
+	f.sent = 0
+	return &delivery{r: r, w: w, find: f, deadline: deadline, recorded: time.Now()}
 }
 
 // recordEvery is how far coverage may lag behind the answers while a window is
@@ -39,16 +48,7 @@ const recordEvery = 5 * time.Second
 func (d *delivery) replay(ctx context.Context, todo []coverage.Interval) error {
 	ctx, cancel := context.WithDeadlineCause(ctx, d.deadline.Add(max(d.r.cfg.WindowDuration, answerTime)), errSilent)
 	defer cancel()
-	var late error
-	for _, v := range d.r.batchesOf(todo) {
-		d.todo = v
-		hull := sdk.Window{Stream: d.w.Stream, From: v[0].From, Next: v[len(v)-1].Next}
-		read, err := d.r.cfg.Raw.Replay(ctx, hull, func(b *sdk.Batch) error { return d.batch(ctx, b) })
-		if late = err; err != nil {
-			break
-		}
-		d.noteRead(read)
-	}
+	late := d.readAll(ctx, todo)
 	if late != nil && !errors.Is(late, errOutOfTime) && !errors.Is(late, errRefused) {
 		return late
 	}
@@ -65,6 +65,22 @@ func (d *delivery) replay(ctx context.Context, todo []coverage.Interval) error {
 		return err
 	}
 	return late
+}
+
+func (d *delivery) readAll(ctx context.Context, todo []coverage.Interval) error {
+	if d.r.cfg.InOrder != nil {
+		return d.readInOrder(ctx, todo)
+	}
+	for _, v := range d.r.batchesOf(todo) {
+		d.todo = v
+		hull := sdk.Window{Stream: d.w.Stream, From: v[0].From, Next: v[len(v)-1].Next}
+		read, err := d.r.cfg.Raw.Replay(ctx, hull, func(b *sdk.Batch) error { return d.batch(ctx, b) })
+		if err != nil {
+			return err
+		}
+		d.noteRead(read)
+	}
+	return nil
 }
 
 // batch sends the part of a replayed batch that is missing.
@@ -217,14 +233,19 @@ func (d *delivery) noteRead(spans []sdk.Span) {
 func (d *delivery) sendBare(ctx context.Context) error {
 	for _, i := range d.read.Held() {
 		for _, n := range d.sent.Missing(i) {
-			span := sdk.Span{Stream: d.w.Stream, From: n.From, Next: n.Next, Run: d.r.run}
-			d.sent.AddHeld(n)
-			if err := d.ses.send(ctx, &sent{span: span, frame: &kept{refs: 1}, batch: &sdk.Batch{Rows: []sdk.RowRange{}, Spans: []sdk.Span{span}}}); err != nil {
+			if err := d.sendSpan(ctx, n); err != nil {
 				return err
 			}
 		}
 	}
 	return nil
+}
+
+// sendSpan sends positions without rows.
+func (d *delivery) sendSpan(ctx context.Context, i coverage.Interval) error {
+	span := sdk.Span{Stream: d.w.Stream, From: i.From, Next: i.Next, Run: d.r.run}
+	d.sent.AddHeld(i)
+	return d.ses.send(ctx, &sent{span: span, frame: &kept{refs: 1}, batch: &sdk.Batch{Rows: []sdk.RowRange{}, Spans: []sdk.Span{span}}})
 }
 
 // settle waits for all receipts, and sends what was refused again. It returns
@@ -273,7 +294,7 @@ func (d *delivery) record(ctx context.Context, more ...coverage.Interval) error 
 	for _, i := range more {
 		held.AddHeld(i)
 	}
-	return d.cover(ctx, held, aside)
+	return d.cover(ctx, *held.Without(d.passed), aside)
 }
 
 // cover records what the lane has, and what is set aside.

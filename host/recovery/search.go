@@ -82,7 +82,8 @@ func (r *Worker) deliver(ctx context.Context, w *sdk.RecoveryWindow, todo []cove
 		case alone && f.evidence%2 == 0: // not always: a process may die of its second session
 			r.Close(ctx) // what was sent is answered
 		}
-		d, err := r.send(ctx, w, f, deadline, part)
+		d := r.newDelivery(w, f, deadline)
+		err := r.carryOut(ctx, d, part)
 		refused = append(refused, d.refused...)
 		switch {
 		case err == nil:

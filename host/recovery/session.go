@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -304,6 +305,7 @@ func (s *session) takeRefused() []*sent {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	r := s.refused
+	slices.SortFunc(r, func(a, b *sent) int { return cmp.Compare(a.span.From, b.span.From) })
 	s.refused, s.refusedBytes = nil, 0
 	return r
 }

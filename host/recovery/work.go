@@ -79,6 +79,9 @@ func (r *Worker) rebuild(ctx context.Context, w *sdk.RecoveryWindow) error {
 		return err
 	}
 	k := &known[0]
+	if r.cfg.InOrder != nil {
+		return r.follow(ctx, w, k)
+	}
 	hull := coverage.Interval{From: w.From, Next: w.Next}
 	o := Options{Within: hull, RetrySetAside: w.RetrySetAside}
 	before, todo := positions(k.Lane.HeldWithin(hull)), k.Missing(o)
@@ -98,15 +101,14 @@ func (r *Worker) rebuild(ctx context.Context, w *sdk.RecoveryWindow) error {
 	return r.complete(ctx, w, before, late, refused)
 }
 
-// send writes the holes in one session and records what the sink answered, before
+// carryOut writes the holes in one session and records what the sink answered, before
 // anything is completed, and also where the session fails in between: what was
 // confirmed is there. When the time is over it settles what was sent and stops.
-func (r *Worker) send(ctx context.Context, w *sdk.RecoveryWindow, f *search, deadline time.Time, todo []coverage.Interval) (*delivery, error) {
-	f.sent = 0
-	d := &delivery{r: r, w: w, find: f, deadline: deadline, recorded: time.Now()}
+func (r *Worker) carryOut(ctx context.Context, d *delivery, todo []coverage.Interval) error {
+	w := d.w
 	ses, err := r.session(ctx)
 	if err != nil {
-		return d, fmt.Errorf("%w: %w", errAway, err)
+		return fmt.Errorf("%w: %w", errAway, err)
 	}
 	r.run++
 	ses.take() // of a window that was given up: its coverage is read again
@@ -125,12 +127,12 @@ func (r *Worker) send(ctx context.Context, w *sdk.RecoveryWindow, f *search, dea
 		r.log.Warn("the secondary refuses for now what is rebuilt; the rest of the window waits", "stream", w.Stream.String(), "from", w.From, "next", w.Next,
 			"attempts", r.cfg.Attempts)
 	case late != nil && !errors.Is(late, errOutOfTime) && !errors.Is(late, errTurn):
-		return d, errors.Join(late, err)
+		return errors.Join(late, err)
 	}
 	if err != nil {
-		return d, err
+		return err
 	}
-	return d, late
+	return late
 }
 
 // recordTime bounds the call that records what a window came to.

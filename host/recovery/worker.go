@@ -33,6 +33,8 @@ type Config struct {
 	// OwnCoverage: the sink notes what it holds, so it is sent positions that have
 	// no record, too.
 	OwnCoverage bool
+	// InOrder is set for a sink that takes each stream in order: see follow.go.
+	InOrder sdk.Inventory
 	// Check, if set, compares what the store believes of the sink with what the
 	// sink says (see Checker). It is called before anything else, again
 	// where work has failed, and every CheckEvery.
@@ -91,6 +93,9 @@ type watched struct {
 
 // New returns a worker.
 func New(cfg Config) *Worker {
+	if cfg.InOrder != nil { // this is the sink's live path
+		cfg.Interval, cfg.Yield = min(cfg.Interval, followEvery), nil
+	}
 	var b [16]byte
 	rand.Read(b[:]) // never fails
 	return &Worker{cfg: cfg, log: cfg.Logger.With("sink", cfg.Lane), watched: map[uint64]watched{}, claimed: map[uint64]uint64{}, lost: map[sdk.Stream]*coverage.Set{}, again: map[sdk.Stream]*coverage.Set{}, spread: map[sdk.Stream]float64{}, searches: map[uint64]*search{}, health: health{ended: 1},
@@ -131,7 +136,9 @@ func (r *Worker) Run(ctx context.Context) {
 			continue
 		default:
 			fails = 0
-			r.Close(ctx) // an idle session would hold back a sink's file
+			if r.cfg.InOrder == nil || r.ses != nil && r.ses.dead() {
+				r.Close(ctx) // an idle session would hold back a sink's file
+			}
 		}
 		if !r.rest(ctx, wait) {
 			return
@@ -263,6 +270,9 @@ func (r *Worker) plan(ctx context.Context, streams []sdk.Stream, o Options) erro
 	known, err := Read(ctx, r.cfg.Store, r.cfg.Lane, streams)
 	if err != nil {
 		return err
+	}
+	if r.cfg.InOrder != nil {
+		o.Windows = 1
 	}
 	if o.Windows == 0 {
 		o.Windows = max(maxWindows/max(len(known), 1), minWindows)

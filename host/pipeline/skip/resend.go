@@ -18,6 +18,9 @@ var ErrHeld = errors.New("the sink holds the record already")
 // Resend writes a skipped record to the gating sink under its old position.
 // Recovery then finds that the secondaries lack it. cfg needs no source.
 func Resend(ctx context.Context, cfg pipeline.Config, r *Record, patience time.Duration) error {
+	if cfg.SinkCaps.Upserts {
+		return errors.New("a table that upserts takes each stream in order, and is past this position; produce the record again instead")
+	}
 	ctx, cancel := within(ctx, patience)
 	defer cancel()
 	store := storeOf(cfg)
@@ -73,7 +76,7 @@ func sendBatch(ctx context.Context, cfg pipeline.Config, b *sdk.Batch) error {
 	answer, answered := context.WithCancelCause(ctx)
 	defer answered(nil)
 	cfg.Limits.MaxRecordBytes = max(cfg.Limits.MaxRecordBytes, b.Frame.Len())
-	w, err := cfg.Sink.Open(ctx, sdk.Session{ID: rand.Uint64() | 1, Role: sdk.RoleGating, Pipeline: cfg.Name, Owner: cfg.Owner, Limits: cfg.Limits,
+	w, err := cfg.Gate().Open(ctx, sdk.Session{ID: rand.Uint64() | 1, Role: sdk.RoleGating, Pipeline: cfg.Name, Owner: cfg.Owner, Limits: cfg.Limits,
 		Report: func(r sdk.Receipt) { answered(verdict(r)) }, Flushed: func(uint64) {}, Fail: answered})
 	if err != nil {
 		return err
