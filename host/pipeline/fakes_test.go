@@ -62,7 +62,7 @@ func (s *fakeSource) Configure(sdk.Settings) (sdk.Capabilities, sdk.Diagnostics)
 
 func (s *fakeSource) Open(_ context.Context, ev sdk.Events) (sdk.Reader, error) {
 	ctx, cancel := context.WithCancel(context.Background())
-	r := &fakeReader{topic: s.topic, ev: ev, ctx: ctx, cancel: cancel, runs: map[uint64]context.CancelFunc{}, byStream: map[sdk.Stream]uint64{}}
+	r := &fakeReader{topic: s.topic, ev: ev, ctx: ctx, cancel: cancel, runs: map[uint64]context.CancelFunc{}, byStream: map[sdk.Stream]uint64{}, deliver: make(chan struct{}, 1)}
 	s.mu.Lock()
 	s.life = r
 	s.opens++
@@ -86,7 +86,7 @@ type fakeReader struct {
 	mu       sync.Mutex
 	runs     map[uint64]context.CancelFunc
 	byStream map[sdk.Stream]uint64
-	deliver  sync.Mutex // one frame at a time
+	deliver  chan struct{} // one frame at a time
 }
 
 func (r *fakeReader) announce() {
@@ -162,8 +162,8 @@ func (r *fakeReader) run(ctx context.Context, st sdk.Start) {
 }
 
 func (r *fakeReader) send(ctx context.Context, st sdk.Start, from, next int64) bool {
-	r.deliver.Lock()
-	defer r.deliver.Unlock()
+	r.deliver <- struct{}{}
+	defer func() { <-r.deliver }()
 	if _, err := r.ev.WaitCredit(ctx); err != nil {
 		return false
 	}

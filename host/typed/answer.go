@@ -25,12 +25,12 @@ func (a *answer) merge(o sdk.Outcome) {
 	if badness[o.Kind] > badness[a.outcome.Kind] {
 		a.outcome.Kind, a.outcome.Reason = o.Kind, o.Reason
 	}
-	if a.outcome.Rejected = append(a.outcome.Rejected, o.Rejected...); !a.taken() {
+	if a.outcome.Rejected = append(a.outcome.Rejected, o.Rejected...); !taken(a.outcome) {
 		a.outcome.Rejected = nil
 	}
 }
 
-func (a *answer) taken() bool { return badness[a.outcome.Kind] <= badness[sdk.Rejected] }
+func taken(o sdk.Outcome) bool { return badness[o.Kind] <= badness[sdk.Rejected] }
 
 // receipt passes on the outcomes of the spans that r completes.
 func (w *writer) receipt(r sdk.Receipt) {
@@ -73,8 +73,12 @@ func (w *writer) forgetIfAnswered(seq uint64) {
 	}
 	delete(w.open, seq)
 	w.bytes, w.load = w.bytes-s.bytes, w.load.minus(s.load)
+	signal(w.answered)
+}
+
+func signal(c chan struct{}) {
 	select {
-	case w.answered <- struct{}{}:
+	case c <- struct{}{}:
 	default:
 	}
 }
@@ -103,7 +107,7 @@ func (w *writer) report(complete ...*answer) {
 	for _, a := range complete {
 		r.Seq, r.Outcomes = a.seq, append(r.Outcomes, a.outcome)
 		switch {
-		case !a.taken():
+		case !taken(a.outcome):
 		case w.tables.cfg.Caps.FlushesLater():
 			later := w.unflushed(a.seq)
 			later.answers = append(later.answers, a)

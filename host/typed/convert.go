@@ -56,7 +56,7 @@ func (c *conversion) try(ctx context.Context, pieces []piece) (*part, error) {
 	}
 	typed, err := c.converter.Convert(c.frame, rows, c.maxBytes)
 	if e, ok := errors.AsType[*PendingError](err); ok {
-		c.tables.fetches.await(ctx, streamOf(c.frame, e.Row), e.Err)
+		c.fetch(ctx, pieces, e.Row)
 		return nil, nil
 	}
 	if e, ok := errors.AsType[*TooLargeError](err); ok {
@@ -68,6 +68,17 @@ func (c *conversion) try(ctx context.Context, pieces []piece) (*part, error) {
 	contracts := c.tables.cfg.Contracts
 	noteFates(pieces, c.frame, typed.Refused, c.converter.Fate)
 	return &part{pieces, typed, func() { contracts.Recycle(typed) }}, nil
+}
+
+// fetch asks for the schemas of the piece with a pending row. It converts that piece
+// alone to learn which they are, so that no stream waits for those of another.
+func (c *conversion) fetch(ctx context.Context, pieces []piece, row int) {
+	p := pieces[slices.IndexFunc(pieces, func(p piece) bool { return p.holds(c.frame, row) })]
+	_, rows := splitRows(p.rows, row)
+	_, err := c.converter.Convert(c.frame, rows, c.maxBytes)
+	if e, ok := errors.AsType[*PendingError](err); ok {
+		c.tables.fetches.await(ctx, p.Stream, e.Err)
+	}
 }
 
 // shrink leaves out the row that did not fit. If that is the first one, it is tried
