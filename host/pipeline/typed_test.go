@@ -15,12 +15,6 @@ import (
 	"github.com/twg-io/twg/sdk/coverage"
 )
 
-func inBothModes(t *testing.T, f func(*testing.T, *fakeTable)) {
-	for mode, upserts := range map[string]bool{"append": false, "upsert": true} {
-		t.Run(mode, func(t *testing.T) { synctest.Test(t, func(t *testing.T) { f(t, newFakeTable(upserts)) }) })
-	}
-}
-
 // wantTotals are those of so many hundred records under everyTenth.
 func wantTotals(t *testing.T, tables *typed.Tables, hundreds int64) {
 	t.Helper()

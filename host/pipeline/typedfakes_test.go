@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twg-io/twg/host/typed"
@@ -33,6 +34,13 @@ func newFakeTable(upserts bool) *fakeTable {
 	f.caps.Upserts, f.caps.KeepsRefused, f.caps.OwnCoverage = upserts, true, true
 	f.store, f.script = newStore(), f.write
 	return f
+}
+
+// inBothModes runs f in virtual time, which a fakeTable needs.
+func inBothModes(t *testing.T, f func(*testing.T, *fakeTable)) {
+	for mode, upserts := range map[string]bool{"append": false, "upsert": true} {
+		t.Run(mode, func(t *testing.T) { synctest.Test(t, func(t *testing.T) { f(t, newFakeTable(upserts)) }) })
+	}
 }
 
 func (f *fakeTable) tables(t *testing.T, c typedtest.Contracts, percent float64) *typed.Tables {

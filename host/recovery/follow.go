@@ -53,12 +53,12 @@ func (r *Worker) catchUp(ctx context.Context, w *sdk.RecoveryWindow, k *Known) (
 		return err
 	}
 	// The sink may have more than was recorded, if a host died in between.
-	unrecorded := setOf(within(k.Missing(Options{}), 0, d.at))
+	unrecorded := heldSet(within(k.Missing(Options{}), 0, d.at))
 	if err := d.cover(ctx, *unrecorded, coverage.Set{}); err != nil {
 		return err
 	}
 	// A hole in raw may yet be filled, so nothing behind it is sent.
-	todo := without(k.Raw.HeldWithin(coverage.Interval{From: d.at, Next: min(w.Next, k.Raw.FirstHole())}), setOf(k.SetAside))
+	todo := without(k.Raw.HeldWithin(coverage.Interval{From: d.at, Next: min(w.Next, k.Raw.FirstHole())}), heldSet(k.SetAside))
 	if len(todo) == 0 {
 		return nil
 	}
@@ -81,7 +81,7 @@ func (r *Worker) sinkEnd(ctx context.Context, k *Known) (int64, error) {
 	return own[0].Set.FirstHole(), err
 }
 
-func setOf(in []coverage.Interval) *coverage.Set {
+func heldSet(in []coverage.Interval) *coverage.Set {
 	var set coverage.Set
 	for _, i := range in {
 		set.AddHeld(i)
