@@ -36,7 +36,7 @@ func (c *Config) Locate(p ContractProblem) Diagnostics {
 	return Diagnostics{k.doc.errorAt(k.doc.within(b.valueAt(p.Attribute), p.Offset), p.Summary, k.guess(p)+p.Detail)}
 }
 
-var unknownColumn = regexp.MustCompile(`(?i)(?:no column|undeclared reference to) ["']([^"']+)`)
+var unknownColumn = regexp.MustCompile(`no column "([^"]+)`)
 
 // guess asks for the column whose name a problem may have misspelt.
 func (c *Contract) guess(p ContractProblem) string {

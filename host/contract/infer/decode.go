@@ -1,0 +1,79 @@
+package infer
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/twg-io/twg/host/contract/sample"
+	"github.com/twg-io/twg/host/contract/spec"
+	"github.com/twg-io/twg/host/contract/value"
+)
+
+// ErrHasSchema says that the records begin with the id of a schema in a registry.
+var ErrHasSchema = errors.New("the records have a schema in a registry")
+
+// maxValues bounds the memory of the decoded sample.
+const maxValues = 2 << 20
+
+// row is a decoded record.
+type row struct{ key, value value.Value }
+
+func (r *Result) decode(s *sample.Sample) (rows []row, err error) {
+	if 2*count(s.Records, hasSchemaID) > count(s.Records, func(r sample.Record) bool { return r.Value != nil }) {
+		return nil, ErrHasSchema
+	}
+	decodeValue := r.chooseFormat(s)
+	for size := 0; r.Records < len(s.Records) && size < maxValues; r.Records++ {
+		record, tree := s.Records[r.Records], new(value.Tree)
+		if record.Value == nil {
+			continue
+		}
+		if broken := cmp.Or(decodeValue(tree, record), tree.Err()); broken != nil {
+			err = cmp.Or(err, fmt.Errorf("%s: %w", record.Where, broken))
+			continue
+		}
+		rows, size = append(rows, row{decodeKey(record.Key), tree.Root()}), size+len(tree.Root())
+	}
+	if len(rows) == 0 {
+		return nil, fmt.Errorf("no record can be read as %s: %w", r.Contract.Format, cmp.Or(err, errors.New("all are tombstones")))
+	}
+	return rows, nil
+}
+
+func hasSchemaID(r sample.Record) bool { return len(r.Value) >= 5 && r.Value[0] == 0 }
+
+func (r *Result) chooseFormat(s *sample.Sample) func(*value.Tree, sample.Record) error {
+	if !slices.ContainsFunc(s.Records, func(r sample.Record) bool { return r.Columns() != nil }) {
+		r.Contract.Format = spec.JSON
+		return func(t *value.Tree, r sample.Record) error { return t.JSON(r.Value) }
+	}
+	var csv value.CSV
+	if r.Contract.Format, r.Contract.Delimiter = spec.CSV, s.Delimiter; s.Delimiter != "" {
+		csv.Delimiter = s.Delimiter[0]
+	}
+	return func(t *value.Tree, r sample.Record) error { return csv.Decode(t, r.Columns(), r.Value) }
+}
+
+func decodeKey(key []byte) value.Value {
+	if key == nil {
+		return nil
+	}
+	var t value.Tree
+	t.PlainKey(key)
+	return t.Root()
+}
+
+func count[T any](list []T, is func(T) bool) (n int) {
+	for _, e := range list {
+		if is(e) {
+			n++
+		}
+	}
+	return n
+}
+
+func all[T any](list []T, is func(T) bool) bool {
+	return !slices.ContainsFunc(list, func(e T) bool { return !is(e) })
+}

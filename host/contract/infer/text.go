@@ -1,0 +1,83 @@
+package infer
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+
+	"github.com/twg-io/twg/host/contract/value"
+	"github.com/twg-io/twg/sdk"
+)
+
+func matches(re *regexp.Regexp) func(value.Value) bool {
+	return func(v value.Value) bool { return re.MatchString(v.Text()) }
+}
+
+func like(pattern string) func(value.Value) bool { return matches(regexp.MustCompile(pattern)) }
+
+var (
+	likeBool      = like(`^(?i:true|false)$`)
+	likeUUID      = like(`^[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}$`)
+	likeDate      = like(`^\d{4}-\d\d-\d\d$`)
+	likeTime      = like(`^\d\d:\d\d:\d\d`)
+	likeTimestamp = like(`^\d{4}-\d\d-\d\d[Tt ]\d\d:`)
+	likeZoneless  = like(`^\d{4}-\d\d-\d\d[Tt ][\d:.,]+$`)
+	likeDigits    = like(`^\d+$`)
+	likePadded    = like(`^0\d+$`)
+	likeAnyDate   = like(`^\s*(\d{1,4}[-./]\d{1,2}[-./]\d{2,4}([ T,].*)?|(\d{1,2}[ -])?[A-Za-z]{3,9}[ -](\d{1,2}, )?\d{4})$`)
+	likeAnyNumber = like(`^[\s\pZ(+−\p{Sc}-]*[.,]?\d[\d.,'’\pZ]*[\s\pZ)%\p{Sc}-]*$`)
+)
+
+func proposeForText(name string, values []value.Value) []choice {
+	return append(spelledTypes(name, values), plain(sdk.TypeString, whyText(name, values)))
+}
+
+func spelledTypes(name string, values []value.Value) []choice {
+	switch untyped := all(values, value.Value.Untyped); {
+	case all(values, isNumber) && !codeName.MatchString(name) && (untyped || moneyName.MatchString(name)):
+		return proposeForNumbers(name, values)
+	case untyped && all(values, likeBool):
+		return []choice{plain(sdk.TypeBool, "")}
+	case all(values, likeUUID):
+		return []choice{plain(sdk.TypeUUID, "")}
+	case all(values, likeDate):
+		return []choice{plain(sdk.TypeDate, "")}
+	case all(values, likeTime):
+		return []choice{plain(sdk.TypeTime, "")}
+	case all(values, likeZoneless):
+		return timestamps(true, "", `Written without a zone. If you know it, write type = "timestamp" and, say, zone = "UTC".`)
+	case all(values, likeTimestamp) && !slices.ContainsFunc(values, likeZoneless):
+		return timestamps(false, "", "")
+	}
+	return nil
+}
+
+// whyText explains text that looks like something else.
+func whyText(name string, values []value.Value) string {
+	mostly := func(is func(value.Value) bool) bool { return 2*count(values, is) > len(values) }
+	switch i := slices.IndexFunc(values, likePadded); {
+	case i >= 0 && all(values, likeDigits):
+		return fmt.Sprintf("Text, because a number would lose the leading zero of %.40q.", values[i].Text())
+	case all(values, isNumber) && codeName.MatchString(name):
+		return "Text, because such codes can begin with a zero."
+	case all(values, isNumber) && !values[0].Untyped():
+		return "Numbers in quotes, kept as text. A numeric type would take them too."
+	case all(values, isNumber):
+		return "Text, because no numeric type holds all of these numbers exactly."
+	case all(values, likeTimestamp) && slices.ContainsFunc(values, likeZoneless) && !all(values, likeZoneless):
+		return `Only some have a zone. Write type = "timestamp", and that of the others as zone.`
+	case mostly(likeAnyDate):
+		return fmt.Sprintf("Text, because not all are valid ISO 8601 dates of one form, such as %.40q. Day and month are not guessed.", oddOne(values, likeISO))
+	case mostly(likeAnyNumber) && !mostly(likeAddress) && !keyName.MatchString(name):
+		return fmt.Sprintf("Text, because %.40q is not a plain number like -1234.5.", oddOne(values, isNumber))
+	}
+	return ""
+}
+
+var likeAddress = like(`^\d+(\.\d+){3}$`)
+
+func likeISO(v value.Value) bool { return likeDate(v) || likeTimestamp(v) }
+
+func oddOne(values []value.Value, usual func(value.Value) bool) string {
+	return values[max(0, slices.IndexFunc(values, func(v value.Value) bool { return !usual(v) }))].Text()
+}

@@ -1,0 +1,126 @@
+package sample
+
+import (
+	"bytes"
+	"encoding/csv"
+	"errors"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/twg-io/twg/host/contract/spec"
+	"github.com/twg-io/twg/host/contract/value"
+	"github.com/twg-io/twg/sdk/frame"
+)
+
+// headRows are the rows by which delimiter and header are found.
+const headRows = 100
+
+// row is a record of CSV.
+type row struct {
+	span
+	fields int
+	// filled counts the fields that are not blank; last is the number of the last of them.
+	filled, last int
+	numbers      int
+}
+
+func (f *file) splitCSV() error {
+	text := f.wholeLines()
+	delimiter := guessDelimiter(text)
+	rows := readRows(text, delimiter, f.options.Records+headRows)
+	if width, _ := commonest(rows, func(r row) int { return r.fields }); len(rows) == 0 || width < 2 && f.options.Format != spec.CSV {
+		return errors.New("this looks like neither JSON nor CSV; if it is CSV with one column, add --format csv")
+	}
+	f.Delimiter = string(delimiter)
+	if delimiter != ',' {
+		f.note("file-source needs delimiter = %q.", f.Delimiter)
+	}
+	at := findHeader(rows)
+	f.noteHeader(rows[at], at)
+	f.addRows(rows[at], rows[at+1:])
+	return nil
+}
+
+func (f *file) noteHeader(header row, rowsAbove int) {
+	line := f.lineAt(header.from)
+	if rowsAbove > 0 {
+		f.note("Line %d was taken for the header. file-source needs skip_lines = %d.", line, line-1)
+	}
+	if header.numbers > 0 {
+		f.note("Line %d was taken for the header, but it has numbers. If it is a record, put a line of names above it.", line)
+	}
+}
+
+func (f *file) addRows(header row, rows []row) {
+	columns := frame.Header{Name: value.CSVHeader, Value: f.text[header.from:header.to]}
+	noRecord := func(r row) bool { return r.filled == 0 || bytes.Equal(f.text[r.from:r.to], columns.Value) }
+	if i := slices.IndexFunc(rows, noRecord); i >= 0 {
+		f.note("Rows that are empty or repeat the header were left out, first line %d. file-source delivers them.", f.lineAt(rows[i].from))
+	}
+	for _, r := range slices.DeleteFunc(rows, noRecord) {
+		f.add(r.span, columns)
+	}
+}
+
+// guessDelimiter prefers the one that cuts most rows alike, then the one that makes most fields.
+func guessDelimiter(text []byte) rune {
+	best, score := ',', []int{0, 0}
+	for _, d := range "\t;,|" {
+		width, n := commonest(readRows(text, d, headRows), func(r row) int { return r.fields })
+		if s := []int{n, width}; width > 1 && slices.Compare(s, score) > 0 {
+			best, score = d, s
+		}
+	}
+	return best
+}
+
+// findHeader passes over titles and remarks, which are narrower than the table.
+func findHeader(rows []row) int {
+	width, _ := commonest(rows, func(r row) int { return r.last })
+	return max(0, slices.IndexFunc(rows, func(r row) bool { return r.last >= width && 2*r.filled >= width }))
+}
+
+// commonest is the measure that most rows with content have, and their number.
+func commonest(rows []row, measure func(row) int) (most, count int) {
+	counts := map[int]int{}
+	for _, r := range rows {
+		if m := measure(r); r.filled > 0 {
+			if counts[m]++; counts[m] > count || counts[m] == count && m > most {
+				most, count = m, counts[m]
+			}
+		}
+	}
+	return most, count
+}
+
+func readRows(text []byte, delimiter rune, most int) (rows []row) {
+	r := csv.NewReader(bytes.NewReader(text))
+	r.Comma, r.LazyQuotes, r.FieldsPerRecord, r.ReuseRecord = delimiter, true, -1, true
+	for len(rows) < most {
+		from := len(text) - len(bytes.TrimLeft(text[r.InputOffset():], "\r\n"))
+		fields, err := r.Read()
+		if err != nil { // with these options, only the end
+			break
+		}
+		if to := len(bytes.TrimRight(text[:r.InputOffset()], "\r\n")); to > from {
+			rows = append(rows, measure(span{from, to}, fields))
+		}
+	}
+	return rows
+}
+
+var number = regexp.MustCompile(`^-?\d[\d.,:/-]*$`)
+
+func measure(at span, fields []string) row {
+	r := row{span: at, fields: len(fields)}
+	for i, field := range fields {
+		if strings.TrimSpace(field) != "" {
+			r.filled, r.last = r.filled+1, i+1
+		}
+		if number.MatchString(field) {
+			r.numbers++
+		}
+	}
+	return r
+}
