@@ -70,14 +70,11 @@ func (a *app) checkParts(ctx context.Context, name string, asked parts) (*checke
 	}
 	onKill(l.kill)
 	defer l.close()
-	var together []config.Asked
-	for _, p := range c.Pipelines {
-		checked := f.pipeline(ctx, l, p, asked)
-		f.pipelines = append(f.pipelines, checked)
-		together = append(together, config.Asked{Pipeline: p, Source: checked.source.capabilities(), Gate: checked.gateCapabilities()})
+	f.askPlugins(ctx, l, asked)
+	f.compileUnused(ctx)
+	if err := f.pinSchemas(ctx, a, l); err != nil {
+		return nil, err
 	}
-	f.diags = append(f.diags, config.CheckTogether(together)...)
-	f.diags = append(f.diags, config.CheckRaws(together)...)
 	if ctx.Err() != nil { // the plugins did not fail, they were not waited for
 		return nil, errInterrupted
 	}
@@ -86,16 +83,28 @@ func (a *app) checkParts(ctx context.Context, name string, asked parts) (*checke
 	return f, nil
 }
 
+func (f *checkedFile) askPlugins(ctx context.Context, l launcher, asked parts) {
+	var together []config.Asked
+	for _, p := range f.config.Pipelines {
+		checked := f.pipeline(ctx, l, p, asked)
+		f.pipelines = append(f.pipelines, checked)
+		together = append(together, config.Asked{Pipeline: p, Source: checked.source.capabilities(), Gate: checked.gateCapabilities()})
+	}
+	f.diags = append(f.diags, config.CheckTogether(together)...)
+	f.diags = append(f.diags, config.CheckRaws(together)...)
+}
+
 func (f *checkedFile) pipeline(ctx context.Context, l launcher, p *config.Pipeline, asked parts) *checkedPipeline {
 	out := &checkedPipeline{Pipeline: p}
+	out.contracts = f.compile(ctx, p.Contracts, out.routes())
 	if s := p.Source; s != nil && s.Plugin != "" && asked(p, nil) {
-		out.source = f.plugin(ctx, l, sdk.KindSource, s.Plugin, s.Settings, s.Problem)
+		out.source = f.plugin(ctx, l, out, sdk.KindSource, s.Plugin, s.Settings, s.Problem)
 	}
 	sinks := make([]*sdk.Capabilities, len(p.Sinks))
 	for i, s := range p.Sinks {
 		k := checkedSink{Sink: s}
 		if s.Plugin != "" && asked(p, s) {
-			k.plugin = f.plugin(ctx, l, sdk.KindSink, s.Plugin, s.Settings, s.Problem)
+			k.plugin = f.plugin(ctx, l, out, sdk.KindSink, s.Plugin, s.Settings, s.Problem)
 		}
 		if k.plugin != nil {
 			f.diags = append(f.diags, config.CheckFileAge(p, s, k.plugin.caps)...)
@@ -123,7 +132,7 @@ func (p *checkedPipeline) gateCapabilities() *sdk.Capabilities {
 type problemFunc func(summary, detail string) config.Diagnostic
 
 // plugin starts a plugin and checks its settings. nil: it could not be asked.
-func (f *checkedFile) plugin(ctx context.Context, l launcher, kind sdk.PluginKind, name string, s *config.Settings, problem problemFunc) *checkedPlugin {
+func (f *checkedFile) plugin(ctx context.Context, l launcher, of *checkedPipeline, kind sdk.PluginKind, name string, s *config.Settings, problem problemFunc) *checkedPlugin {
 	proc, err := l.ask(ctx, name)
 	if err != nil {
 		f.missing++
@@ -138,8 +147,11 @@ func (f *checkedFile) plugin(ctx context.Context, l launcher, kind sdk.PluginKin
 	}
 	settings, diags := config.CheckSettings(s, p.description.Schema)
 	f.diags = append(f.diags, diags...)
+	if kind == sdk.KindSink && of.contracts != nil {
+		settings = settings.WithContracts(of.contracts.Set.Tables())
+	}
 	caps, own := proc.Configure(settings)
-	f.diags = append(f.diags, s.FromPlugin(own)...)
+	f.diags = append(f.diags, s.FromPlugin(of.withoutEchoes(own))...)
 	if diags.HasErrors() || own.HasErrors() || !s.Complete() {
 		return nil
 	}

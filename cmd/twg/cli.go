@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"time"
 
 	"github.com/alecthomas/kong"
 )
@@ -18,6 +19,8 @@ type cli struct {
 
 	Validate validateCmd `cmd:"" help:"Check pipeline files. No service is contacted and no record is read."`
 	Plan     planCmd     `cmd:"" help:"Explain what a pipeline file guarantees, before anything runs."`
+	Contract contractCmd `cmd:"" help:"Write contracts, which turn records into typed rows."`
+	Preview  previewCmd  `cmd:"" help:"Show the first rows that a pipeline would write, and what it would refuse. Nothing is written."`
 	Run      runCmd      `cmd:"" help:"Run the pipelines of a file."`
 	Status   statusCmd   `cmd:"" help:"Show where each sink of a pipeline stands, as its primary-raw sink knows it."`
 	Top      topCmd      `cmd:"" help:"Watch a running host."`
@@ -39,6 +42,10 @@ type app struct {
 	stdout, stderr io.Writer
 	newLauncher    launcherFunc
 	newRecoverer   recovererFunc
+	// offline is set by commands that convert no records, and so ask no schema
+	// registry. The others wait for one up to connectTimeout.
+	offline        bool
+	connectTimeout time.Duration
 }
 
 // Main runs the command line and returns the exit code.
@@ -66,7 +73,7 @@ func Main(args []string, stdin io.Reader, stdout, stderr io.Writer, plugins laun
 	stdout = guardOutput(output{w: stdout, stop: sig.cancel})
 	stderr = guardOutput(output{w: stderr, stop: sig.cancel, lossy: true})
 	cmd.BindTo(ctx, (*context.Context)(nil))
-	return exitCode(cmd.Run(&app{&c, stdin, stdout, stderr, plugins, recovery}), stderr)
+	return exitCode(cmd.Run(&app{cli: &c, stdin: stdin, stdout: stdout, stderr: stderr, newLauncher: plugins, newRecoverer: recovery}), stderr)
 }
 
 // longFlags lets a long flag be written with one dash, as Go programs do.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/twg-io/twg/host/config"
+	"github.com/twg-io/twg/host/contract/schemas"
 )
 
 // checkedPipeline is a pipeline with what its plugins say about it.
@@ -12,6 +13,8 @@ type checkedPipeline struct {
 	// source is nil for a host that never touches it.
 	source *checkedPlugin
 	sinks  []checkedSink
+	// contracts is nil for a pipeline without any.
+	contracts *schemas.Loaded
 }
 
 // checkedSink is a sink block with its plugin.
@@ -19,6 +22,11 @@ type checkedSink struct {
 	*config.Sink
 	plugin *checkedPlugin
 }
+
+// typed is false for a sink whose plugin was not asked.
+func (s checkedSink) typed() bool { return s.plugin != nil && s.plugin.caps.Typed() }
+
+func (p *checkedPipeline) hasTypedSink() bool { return slices.ContainsFunc(p.sinks, checkedSink.typed) }
 
 // gate is the sink on whose word positions are committed.
 func (p *checkedPipeline) gate() checkedSink {

@@ -14,6 +14,7 @@ type planCmd struct {
 }
 
 func (c *planCmd) Run(ctx context.Context, a *app) error {
+	a.offline = true
 	f, err := a.checkFile(ctx, c.File)
 	if err != nil {
 		return err
@@ -56,13 +57,16 @@ type pipelinePlan struct {
 	// Source is nil for a host that never touches it.
 	Source *pluginPlan `json:"source,omitempty"`
 	// Sink is the one that gates.
-	Sink        pluginPlan    `json:"sink"`
-	Secondaries []pluginPlan  `json:"secondaries,omitempty"`
-	Recovery    *recoveryPlan `json:"recovery,omitempty"`
-	Memory      memoryPlan    `json:"memory"`
-	Guarantee   []string      `json:"guarantee"`
-	Costs       []cost        `json:"costs"`
-	OptOuts     []string      `json:"opt_outs"`
+	Sink        pluginPlan     `json:"sink"`
+	Secondaries []pluginPlan   `json:"secondaries,omitempty"`
+	Recovery    *recoveryPlan  `json:"recovery,omitempty"`
+	Contracts   []contractPlan `json:"contracts,omitempty"`
+	Memory      memoryPlan     `json:"memory"`
+	Guarantee   []string       `json:"guarantee"`
+	Costs       []cost         `json:"costs"`
+	OptOuts     []string       `json:"opt_outs"`
+	// MaxRefusedPercent is set where a sink is typed.
+	MaxRefusedPercent *float64 `json:"max_refused_percent,omitempty"`
 
 	// The rest is only in the forms for people.
 	outages []outage
@@ -81,6 +85,7 @@ type pluginPlan struct {
 	Origin   string `json:"origin,omitempty"`
 	// The rest is a sink's.
 	Role         string   `json:"role,omitempty"`
+	Mode         string   `json:"mode,omitempty"`
 	Targets      []string `json:"targets,omitempty"`
 	Capabilities []string `json:"capabilities,omitempty"`
 	// BufferBytes and Attempts are a secondary's.
@@ -88,6 +93,7 @@ type pluginPlan struct {
 	Attempts    int   `json:"attempts,omitempty"`
 
 	sealsAfter time.Duration
+	tableLine  string
 }
 
 // recoveryPlan is how secondaries are rebuilt.
@@ -115,6 +121,7 @@ func makePlan(f *checkedFile) (plan, error) {
 		for i, text := range pp.OptOuts {
 			pp.OptOuts[i] = f.config.Secrets.Hide(text)
 		}
+		pp.Contracts = planContracts(p, f.config.Secrets)
 		out.Pipelines = append(out.Pipelines, pp)
 	}
 	return out, nil
@@ -132,6 +139,9 @@ func makePipelinePlan(p *checkedPipeline) (pipelinePlan, error) {
 			out.Topics = map[string]string{}
 		}
 		out.Topics[topic] = g.String()
+	}
+	if p.hasTypedSink() {
+		out.MaxRefusedPercent = &p.MaxRefusedPercent
 	}
 	return out, out.addParts(p)
 }
@@ -168,6 +178,7 @@ func planSink(p *checkedPipeline, s checkedSink) (pluginPlan, error) {
 	out.Name, out.Role = s.Name, sinkRole(string(s.Role))
 	out.Targets = append([]string(nil), s.plugin.caps.Targets...)
 	out.sealsAfter, _ = p.sealsAfter(s)
+	out.Mode, out.tableLine = s.mode(), tableLine(p, s)
 	out.Capabilities = capabilityNames(s.plugin.caps)
 	return out, err
 }
@@ -194,7 +205,7 @@ func capabilityNames(c sdk.Capabilities) []string {
 		has  bool
 	}{
 		{"durable", c.Durable}, {"durable_flush", c.FlushesLater()}, {"replayable", c.Replayable}, {"offset_store", c.OffsetStore}, {"own_coverage", c.OwnCoverage}, {"fencing", c.Fencing},
-		{"idempotent", c.Idempotent}, {"append_only", c.AppendOnly}, {"holds_until_close", c.HoldsUntilClose},
+		{"idempotent", c.Idempotent}, {"append_only", c.AppendOnly}, {"holds_until_close", c.HoldsUntilClose}, {"upserts", c.Upserts}, {"keeps_refused", c.KeepsRefused},
 	} {
 		if x.has {
 			out = append(out, x.name)

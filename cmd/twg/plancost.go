@@ -23,7 +23,7 @@ func costs(p *checkedPipeline) []cost {
 	if len(p.secondaries()) > 0 {
 		out = append(out, rebuildCosts(p)...)
 	}
-	return out
+	return append(out, registryCosts(p)...)
 }
 
 // gatingCosts are those of the path from the source to the sink that gates.
@@ -37,10 +37,17 @@ func gatingCosts(p *checkedPipeline) []cost {
 		{"the " + gatePart(p, "sink's target", "target") + " is away", "The write is tried again without end. Reading pauses once at most " + bytesText(p.MemoryBudget) + " are unconfirmed. " + whileAway(p) + rawAway(p)},
 		{"power is lost", "What the sink has confirmed is on stable storage and stays. " + hostKilled(p)},
 		{"another host has the same stream", zombie(p)},
-		{"a record is refused", fmt.Sprintf("A record that the sink refuses for good, or of more than %s, halts the pipeline, which names it. Nothing behind it is committed.", bytesText(p.MaxRecordBytes))},
+		{"a record is refused", refusedByGate(p)},
 		{"records are gone before they were read", gone(p)},
 		{"a log was cut and filled anew", cut(p)},
 	}
+}
+
+func refusedByGate(p *checkedPipeline) string {
+	if gate := p.gate(); gate.keepsRefused() {
+		return keptRefused(p, gate) + fmt.Sprintf(" A record of more than %s halts it too.", bytesText(p.MaxRecordBytes))
+	}
+	return fmt.Sprintf("A record that the sink refuses for good, or of more than %s, halts the pipeline, which names it. Nothing behind it is committed.", bytesText(p.MaxRecordBytes))
 }
 
 // gatePart names a part of the sink that gates: alone where there is no other

@@ -35,6 +35,9 @@ func (p pipelinePlan) write(b *strings.Builder, file string) {
 	for _, s := range append([]pluginPlan{p.Sink}, p.Secondaries...) {
 		s.writeSink(b)
 	}
+	for _, c := range p.Contracts {
+		c.write(b)
+	}
 	heading(b, "Guarantee")
 	for _, g := range p.Guarantee {
 		paragraph(b, "  ", g)
@@ -87,7 +90,10 @@ func (p pluginPlan) writeSink(b *strings.Builder) {
 	for _, t := range p.Targets {
 		fmt.Fprintf(b, "          writes to %s\n", t)
 	}
-	if p.BufferBytes > 0 {
+	if p.tableLine != "" {
+		fmt.Fprintf(b, "          %s\n", p.tableLine)
+	}
+	if p.BufferBytes > 0 && p.Mode != "upsert" {
 		fmt.Fprintf(b, "          buffer of %s; what it refuses for now is sent %s, then left to recovery\n", bytesText(p.BufferBytes), times(p.Attempts))
 	}
 }

@@ -21,7 +21,7 @@ func guarantee(p *checkedPipeline) []string {
 		out = append(out, movement(p)...)
 	}
 	caps := gate.plugin.caps
-	out = append(out, fileAgeNotes(p)...)
+	out = slices.Concat(out, tableGuarantee(p), fileAgeNotes(p))
 	if caps.HoldsUntilClose && caps.MaxFileAge == 0 && p.Role != config.RoleRecovery {
 		out = append(out, fmt.Sprintf("The sink confirms when a file is complete; the host asks for it after %s at the latest.", p.MaxAckDelay))
 	}
@@ -39,9 +39,14 @@ func guarantee(p *checkedPipeline) []string {
 
 // movement says how finely positions move.
 func movement(p *checkedPipeline) []string {
+	if p.gate().typed() {
+		return []string{granularityText(sdk.GranularityBatch)}
+	}
 	out := []string{granularityText(p.Granularity)}
 	for _, topic := range slices.Sorted(maps.Keys(p.Topics)) {
-		out = append(out, fmt.Sprintf("Topic %q has granularity %s.", topic, p.Topics[topic]))
+		if p.Topics[topic] != p.Granularity {
+			out = append(out, fmt.Sprintf("Topic %q has granularity %s.", topic, p.Topics[topic]))
+		}
 	}
 	return out
 }
@@ -85,6 +90,8 @@ func namesAre(sinks []checkedSink) string {
 func orderText(s checkedSink) string {
 	order := fmt.Sprintf("Rows reach %q out of order: what is rebuilt comes beside what is new.", s.Name)
 	switch caps := s.plugin.caps; {
+	case s.upserts():
+		return fmt.Sprintf("Rows reach %q in order, because recovery alone feeds it: it is a second or two behind the raw sink, and stands still while no host does recovery.", s.Name)
 	case caps.Idempotent:
 		return order + " No record is there twice."
 	case caps.AppendOnly:

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/twg-io/twg/host/config"
@@ -23,6 +24,8 @@ type memoryPlan struct {
 	RecoveryBytes int64 `json:"recovery_bytes,omitempty"`
 	// ReadAheadBytes is what raw may have sent that recovery has not read.
 	ReadAheadBytes int64 `json:"read_ahead_bytes,omitempty"`
+	// TypedBytes is for turning records into rows.
+	TypedBytes int64 `json:"typed_bytes,omitempty"`
 	// Processes are the plugins that run, ProcessBytes what the host has for
 	// their connections.
 	Processes     int   `json:"processes"`
@@ -99,12 +102,12 @@ func memoryCeilings(f *checkedFile) ceilings {
 }
 
 func planMemory(p *checkedPipeline) memoryPlan {
-	m := memoryPlan{ConstantBytes: hostConstant}
+	m := memoryPlan{ConstantBytes: hostConstant, TypedBytes: typedBytes(p)}
 	frame := largestFrame(p)
 	secondaries := p.secondaries()
 	if p.Role != config.RoleRecovery {
 		m.BudgetBytes, m.FrameBytes = p.MemoryBudget, frame
-		for _, s := range secondaries {
+		for _, s := range slices.DeleteFunc(p.secondaries(), checkedSink.upserts) {
 			m.LanesBytes += s.Buffer
 			m.lanes = append(m.lanes, fmt.Sprintf("%s that wait for %q", bytesText(s.Buffer), s.Name))
 		}
@@ -116,7 +119,7 @@ func planMemory(p *checkedPipeline) memoryPlan {
 	}
 	m.Processes = processes(p)
 	m.ProcessBytes = int64(m.Processes) * processBytes
-	m.HostBytes = m.BudgetBytes + m.FrameBytes + m.LanesBytes + m.RecoveryBytes + m.ReadAheadBytes + m.ProcessBytes + m.ConstantBytes
+	m.HostBytes = m.BudgetBytes + m.FrameBytes + m.LanesBytes + m.RecoveryBytes + m.ReadAheadBytes + m.TypedBytes + m.ProcessBytes + m.ConstantBytes
 	m.addPlugins(p)
 	return m
 }
@@ -150,6 +153,9 @@ func (m memoryPlan) text() string {
 	if m.RecoveryBytes > 0 {
 		parts = append(parts, bytesText(m.RecoveryBytes)+" for recovery (for each sink its budget, or a frame that is larger, and the frame that is being read)",
 			bytesText(m.ReadAheadBytes)+" that the raw sink sends ahead of it")
+	}
+	if m.TypedBytes > 0 {
+		parts = append(parts, bytesText(m.TypedBytes)+" for turning records into rows")
 	}
 	return fmt.Sprintf("host: %s: %s, %s for the connections to %d plugins, and a constant of %s.",
 		bytesText(m.HostBytes), strings.Join(parts, ", "), bytesText(m.ProcessBytes), m.Processes, bytesText(m.ConstantBytes))

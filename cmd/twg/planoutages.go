@@ -69,7 +69,9 @@ func gateOutages(p *checkedPipeline) []outage {
 
 func recordRefused(p *checkedPipeline) outage {
 	o := outage{fmt.Sprintf("%q refuses a record", p.gate().Name), lostNothing, notSentAgain, "halts until twg skip"}
-	if p.source.caps.Origin == sdk.OriginNonReplayable {
+	if p.gate().keepsRefused() {
+		o.wait = refusedWait(p)
+	} else if p.source.caps.Origin == sdk.OriginNonReplayable {
 		o.lost, o.wait = "IN FLIGHT", "halts and names it"
 	}
 	return o
@@ -122,6 +124,9 @@ func outageNotes(p *checkedPipeline) []string {
 	var out []string
 	if why := rejoinOf(p.source).why; why != "" {
 		out = append(out, "* "+why)
+	}
+	if len(openOrder(p)) > 0 {
+		out = append(out, "The order of one key in several streams is open; event_time would settle it.")
 	}
 	if p.source.caps.Origin == sdk.OriginResumable {
 		out = append(out, "Senders must keep each record until it is durable, and send it again if asked.")

@@ -25,9 +25,12 @@ func rebuildCosts(p *checkedPipeline) []cost {
 func secondaryCosts(p *checkedPipeline, s checkedSink) []cost {
 	killed := cost{fmt.Sprintf("the plugin of %q is killed", s.Name), "It is started again and is sent what it had not confirmed; what does not fit into its buffer is rebuilt " + rebuiltBy(p) + "." + unstored(s) + " The source does not wait. " + sentAgain(s)}
 	away := cost{fmt.Sprintf("the target of %q is away", s.Name), fmt.Sprintf("The source and the other sinks go on at full speed. Once %s wait for it, batches are shed and counted; when it is back they are rebuilt %s. Nothing is lost while %q keeps the rows.", bytesText(s.Buffer), rebuiltBy(p), p.gate().Name)}
-	if p.Role == config.RoleRecovery {
+	if p.Role == config.RoleRecovery || s.upserts() {
 		killed.Cost = "It is started again, and its window is worked on." + unstored(s) + " " + sentAgain(s)
 		away.Cost = "Its windows wait for it; those of other sinks go on."
+	}
+	if s.keepsRefused() {
+		return []cost{killed, away, emptied(s), {fmt.Sprintf("a record is refused for %q", s.Name), keptRefused(p, s)}}
 	}
 	return []cost{killed, away, emptied(s),
 		{fmt.Sprintf("%q refuses a record for good", s.Name), fmt.Sprintf("It is set aside for %q: counted, and not sent again before twg recover --sink %s --retry-rejected. %q keeps it.", s.Name, s.Name, p.gate().Name)}}

@@ -48,6 +48,9 @@ func (p pluginPlan) writeLine(b *strings.Builder, role string) {
 		about = append(about, "a file within "+p.sealsAfter.String())
 	}
 	fmt.Fprintf(b, "  %-8s %q: %s\n", role, p.Name, strings.Join(about, ", "))
+	if p.tableLine != "" {
+		fmt.Fprintf(b, "  %-8s %s\n", "", p.tableLine)
+	}
 }
 
 func (p pipelinePlan) writeOutages(b *strings.Builder) {

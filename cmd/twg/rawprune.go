@@ -106,6 +106,7 @@ func (c *rawPruneCmd) Run(ctx context.Context, a *app) error {
 	if err != nil {
 		return err
 	}
+	a.offline = true
 	f, err := c.openStores(ctx, a, func(_ *config.Pipeline, s *config.Sink) bool { return s != nil && !c.Unchecked })
 	if err != nil {
 		return err

@@ -40,6 +40,7 @@ func (f *storeFlags) openStores(ctx context.Context, a *app, also parts) (*store
 	asked := func(p *config.Pipeline, s *config.Sink) bool {
 		return (f.Pipeline == "" || f.Pipeline == p.Name) && (s != nil && s.Gates() || also != nil && also(p, s))
 	}
+	a.connectTimeout = f.ConnectTimeout
 	c, err := a.checkParts(ctx, f.File, asked)
 	if err != nil {
 		return nil, err

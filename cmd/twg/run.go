@@ -23,6 +23,7 @@ type runCmd struct {
 }
 
 func (c *runCmd) Run(ctx context.Context, a *app) error {
+	a.connectTimeout = c.ConnectTimeout
 	f, err := a.checkFile(ctx, c.File)
 	if errors.Is(err, errInterrupted) {
 		r := &run{runCmd: c, app: a, json: c.JSON}

@@ -25,6 +25,7 @@ type validateResult struct {
 }
 
 func (c *validateCmd) Run(ctx context.Context, a *app) error {
+	a.offline = true
 	var worst error
 	result := validateResult{Diagnostics: config.Diagnostics{}}
 	for _, name := range c.Files {
