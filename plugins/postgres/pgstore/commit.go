@@ -40,6 +40,9 @@ var (
 func (st *Store) Commit(ctx context.Context, conn *pgx.Conn, changes []*Change) error {
 	slices.SortFunc(changes, func(a, b *Change) int { return bytes.Compare(a.State.id[:], b.State.id[:]) })
 	b := &pgx.Batch{}
+	if st.table.Typed {
+		st.queueSole(b, changes)
+	}
 	changes = slices.DeleteFunc(changes, func(c *Change) bool {
 		if c.State.Own {
 			st.queueOwn(b, c)

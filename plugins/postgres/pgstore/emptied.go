@@ -3,7 +3,6 @@ package pgstore
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/jackc/pgx/v5"
 
@@ -17,7 +16,7 @@ const emptiedOnPurpose = -1
 // replaced refuses a table that does not hold what coverage says, and names the
 // ways out.
 func (st *Store) replaced(empty bool) error {
-	name := literal(st.target)
+	name := Literal(st.target)
 	what := "is another table than the one that coverage was kept for (it was dropped and made again, or restored from a dump)"
 	goOn := fmt.Sprintf("If it does hold what coverage says, run: delete from %s where target = %s;", st.t.targets, name)
 	if empty {
@@ -27,8 +26,6 @@ func (st *Store) replaced(empty bool) error {
 	return sdk.Errorf(sdk.KindFatal, "", "table %s %s, so that what it held would be skipped. Restore it if that was an accident. To read everything from the source again, run: delete from %s where stream in (select id from %s where target = %s); %s",
 		st.target, what, st.t.coverage, st.t.streams, name, goOn)
 }
-
-func literal(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
 
 // pruneAll records that every stream was pruned up to its first hole. What was
 // held beyond that hole will be read again, along with the hole.

@@ -2,6 +2,7 @@ package pgstore
 
 import (
 	"context"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -19,6 +20,15 @@ type querier interface {
 // client stands still between two of them is ended soon. The access mode is
 // left to the server's default: one that was made read-only must stay so.
 const begin = "begin isolation level read committed; set local idle_in_transaction_session_timeout = '5s'"
+
+// Literal quotes text for SQL, whatever standard_conforming_strings is.
+func Literal(s string) string {
+	s = "'" + strings.NewReplacer("'", "''", `\`, `\\`, "\x00", "\uFFFD").Replace(s) + "'"
+	if strings.Contains(s, `\`) {
+		return "E" + s
+	}
+	return s
+}
 
 // inTx runs f in a transaction.
 func inTx(ctx context.Context, conn *pgx.Conn, f func(pgx.Tx) error) error {

@@ -147,7 +147,9 @@ func (st *Store) Open(ctx context.Context, conn *pgx.Conn) error {
 	if err == nil {
 		err = st.check(ctx, conn)
 	}
-	if err == nil {
+	if err == nil && st.table.Typed {
+		err = Alone(ctx, conn, func(tx pgx.Tx) error { return st.openTyped(ctx, tx) })
+	} else if err == nil {
 		err = inTx(ctx, conn, func(tx pgx.Tx) error { return st.checkTarget(ctx, tx) })
 	}
 	if err != nil {

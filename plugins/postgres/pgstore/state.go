@@ -23,6 +23,10 @@ type State struct {
 	floor int64               // the raw floor when the stream was claimed
 	held  []coverage.Interval // as they are stored, with what was pruned since
 	set   coverage.Set
+
+	// Of typed tables: lanes raw and own together, and the rows of the latter.
+	taken *coverage.Set
+	noted []coverage.Interval
 }
 
 // Missing returns the parts of i that are to be written: they are not held, and

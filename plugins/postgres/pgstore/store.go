@@ -31,6 +31,8 @@ type Target struct {
 	// File is its pg_relation_filenode, which changes when it is truncated or
 	// rewritten. 0: it has none, being partitioned.
 	File int64
+	// Typed says that Name stands for typed tables. The other fields are zero then.
+	Typed bool
 }
 
 // New returns the store in schema for a raw table.

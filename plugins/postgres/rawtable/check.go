@@ -33,7 +33,10 @@ func describe(ctx context.Context, conn *pgx.Conn, oid uint32) (*Table, error) {
 	case persistence == "t":
 		return nil, sdk.Errorf(sdk.KindFatal, "", "it is temporary: its rows end with the connection")
 	}
-	for _, f := range []func(context.Context, *pgx.Conn, uint32) error{checkLogged, checkColumns, checkKey, checkPolicies} {
+	if err := CheckWritable(ctx, conn, oid, Insert, Select); err != nil {
+		return nil, err
+	}
+	for _, f := range []func(context.Context, *pgx.Conn, uint32) error{checkColumns, checkKey} {
 		if err := f(ctx, conn, oid); err != nil {
 			return nil, err
 		}
@@ -82,6 +85,9 @@ func checkColumns(ctx context.Context, conn *pgx.Conn, oid uint32) error {
 		if !found[name] {
 			problems = append(problems, fmt.Sprintf("column %q %s is missing", name, typ))
 		}
+	}
+	if len(problems) > 0 && found["_twg_position"] {
+		return sdk.Errorf(sdk.KindFatal, "", `it is a typed table and cannot take raw records; set mode = "append" or "upsert", or choose another table`)
 	}
 	if len(problems) > 0 {
 		return sdk.Errorf(sdk.KindFatal, "", "it does not have the raw columns: %s", strings.Join(problems, "; "))

@@ -15,6 +15,7 @@ type Command struct{ name, polcmd string }
 var (
 	Select = Command{"select", "r"}
 	Insert = Command{"insert", "a"}
+	Update = Command{"update", "w"}
 	Delete = Command{"delete", "d"}
 )
 
@@ -40,9 +41,13 @@ func (r reach) refuse(problem string) error {
 	return sdk.Errorf(sdk.KindFatal, "", "row-level security on %[1]s %[3]s. Give the role BYPASSRLS, or keep restrictive policies off it and run: create policy twg on %[1]s to %[2]s using (true)", r.table, r.role, problem)
 }
 
-// checkPolicies refuses a table that would refuse every row.
-func checkPolicies(ctx context.Context, conn *pgx.Conn, oid uint32) error {
-	for _, c := range []Command{Insert, Select} {
+// CheckWritable refuses a table, raw or not, that a crash would empty or whose
+// policies leave no row to one of the commands.
+func CheckWritable(ctx context.Context, conn *pgx.Conn, oid uint32, commands ...Command) error {
+	if err := checkLogged(ctx, conn, oid); err != nil {
+		return err
+	}
+	for _, c := range commands {
 		if r, err := reachOf(ctx, conn, oid, c); err != nil {
 			return err
 		} else if !r.some {

@@ -31,7 +31,7 @@ type lane struct {
 }
 
 func newLane(w *writer, cfg *config, o *opened, t *trouble.Tracker) *lane {
-	return &lane{w: w, cfg: cfg, db: o, trouble: t, out: o.table.NewWriter(o.conn), states: map[pgstore.Claim]*pgstore.State{}}
+	return &lane{w: w, cfg: cfg, db: o, trouble: t, states: map[pgstore.Claim]*pgstore.State{}}
 }
 
 func (l *lane) discard() { pgdial.Discard(l.db.conn) }
@@ -39,14 +39,23 @@ func (l *lane) discard() { pgdial.Discard(l.db.conn) }
 // run writes what comes until the queue is closed, ctx ends or something fails.
 func (l *lane) run(ctx context.Context, q *sinkkit.Queue) error {
 	defer l.discard()
-	if err := q.Drain(ctx, l.write); err != nil {
+	if err := q.Drain(ctx, l.writer()); err != nil {
 		return l.whyEnded(ctx, err)
 	}
 	return nil
 }
 
+// writer chooses between raw and typed rows.
+func (l *lane) writer() func(context.Context, []*sinkkit.Job) error {
+	if l.db.typed != nil {
+		return (&typedLane{lane: l}).write
+	}
+	l.out = l.db.table.NewWriter(l.db.conn)
+	return l.write
+}
+
 func (l *lane) about(err error) error {
-	return fmt.Errorf("write to %s at %s: %w", l.db.table.Name(), l.cfg.dial.Target(), advise(err))
+	return fmt.Errorf("write to %s at %s: %w", l.db.name, l.cfg.dial.Target(), advise(err))
 }
 
 // claim makes sure that every span's stream is claimed under its epoch, and

@@ -29,3 +29,23 @@ func (s Settings) memory() sdk.Memory {
 		Replay: sdk.Garbage * replayBytes,
 	}
 }
+
+// typedRowBytes are what a transaction keeps of a row besides its values: references
+// to it, and its entries among the keys and the notes.
+const typedRowBytes = 512
+
+// typedMemory adds, for each connection, the rows of a transaction once more and
+// twice as large: as keys, or encoded as statements when a table refuses some. A
+// large record can be there whole and as a row.
+func (s Settings) typedMemory() sdk.Memory {
+	m, connections := s.memory(), int64(s.Connections)
+	rows := max(min(int64(s.MaxTxRows), int64(s.MaxTxBytes)/minRowBytes), int64(sdk.DefaultLimits.FrameRecords))
+	return sdk.Memory{
+		Usual:   m.Usual + sdk.Garbage*connections*rows*typedRowBytes,
+		Extreme: sdk.Garbage * connections * 2 * int64(s.MaxTxBytes),
+		Frames:  2 * m.Frames,
+	}
+}
+
+// minRowBytes are what a frame needs for a record without a payload.
+const minRowBytes = 32

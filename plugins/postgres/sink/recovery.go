@@ -74,6 +74,8 @@ func (s *Sink) Prune(ctx context.Context, p []sdk.Prune, dryRun bool) ([]sdk.Pru
 	cfg, err := s.config()
 	if err != nil {
 		return nil, err
+	} else if cfg.typed != nil {
+		return nil, errTyped
 	}
 	o, err := cfg.open(ctx)
 	if err != nil {

@@ -45,6 +45,8 @@ func (s *Sink) Replay(ctx context.Context, w sdk.Window, f func(*sdk.Batch) erro
 	cfg, err := s.config()
 	if err != nil {
 		return nil, err
+	} else if cfg.typed != nil {
+		return nil, errTyped
 	}
 	o := s.spare.take()
 	if o == nil {

@@ -21,11 +21,12 @@ const (
 // troubles outlive sessions, so that opening a new one does not renew patience.
 type troubles struct {
 	prepare *trouble.Tracker
+	tables  *trouble.Tracker   // typed ones
 	write   []*trouble.Tracker // one for each connection
 }
 
 func newTroubles(set Settings) troubles {
-	t := troubles{prepare: trouble.New("prepare", set.RefusalPatience)}
+	t := troubles{prepare: trouble.New("prepare", set.RefusalPatience), tables: trouble.New("tables", set.RefusalPatience)}
 	for i := range set.Connections {
 		t.write = append(t.write, trouble.New(fmt.Sprint("write ", i), set.RefusalPatience))
 	}

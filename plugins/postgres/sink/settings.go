@@ -16,6 +16,7 @@ import (
 type Settings struct {
 	DSN              string        `twg:"dsn,required,sensitive" doc:"where the database is: a URL, or key=value pairs" validate:"min=1"`
 	Table            string        `twg:"table,required" doc:"table that gets the rows, or schema.table; written as it is stored, without quotes" validate:"min=1"`
+	Mode             string        `twg:"mode" doc:"append or upsert: write the typed rows of the pipeline's contracts; table may then have {topic} and {contract}" validate:"oneof=append|upsert"`
 	CreateTable      bool          `twg:"create_table" default:"true" doc:"make the table if it is missing"`
 	StoreSchema      string        `twg:"store_schema" default:"_twg" doc:"schema of the tables for coverage, cursors and epochs; made if it is missing" validate:"min=1,max=63"`
 	Connections      int           `twg:"connections" default:"1" doc:"connections that write at the same time; a stream keeps to one" validate:"min=1,max=64"`
@@ -31,7 +32,7 @@ type Settings struct {
 	DurableWithoutFsync bool `twg:"durable_without_fsync" default:"false" doc:"accept a server with fsync = off, because it makes commits durable in another way, as Neon does"`
 }
 
-// capabilities are what the sink can do with any valid settings.
+// capabilities are those of a raw sink.
 func (s Settings) capabilities(dial *pgdial.Dialer, name pgx.Identifier) sdk.Capabilities {
 	return sdk.Capabilities{
 		Durable:     true,
@@ -100,11 +101,12 @@ func (s *Sink) Configure(in sdk.Settings) (sdk.Capabilities, sdk.Diagnostics) {
 	if strings.ContainsAny(set.StoreSchema, "\"\x00") {
 		diags.Errorf("store_schema", "Not a schema's name", "Write it without quotes.")
 	}
-	if diags.HasErrors() {
+	typed, more := set.typed(name, in.Contracts())
+	if diags = append(diags, more...); diags.HasErrors() {
 		return sdk.Capabilities{}, diags
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.cfg = &config{set, dial, name, newTroubles(set)}
-	return set.capabilities(dial, name), diags
+	s.cfg = &config{set, dial, name, typed, newTroubles(set)}
+	return s.cfg.capabilities(), diags
 }

@@ -1,4 +1,4 @@
-// Package sink is the PostgreSQL sink: raw records become rows of a table, and
+// Package sink is the PostgreSQL sink: records become raw or typed rows, and
 // what is held is noted in the same transaction (package pgstore). Its
 // receipts say that the transaction was committed with synchronous_commit on.
 package sink
@@ -14,11 +14,13 @@ import (
 	"github.com/twg-io/twg/plugins/postgres/pgdial"
 	"github.com/twg-io/twg/plugins/postgres/pgstore"
 	"github.com/twg-io/twg/plugins/postgres/rawtable"
+	"github.com/twg-io/twg/plugins/postgres/typedtable"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/sinkkit"
 )
 
-// Sink implements sdk.Sink, sdk.RecoveryStore, sdk.Inventory and sdk.Replayer.
+// Sink implements sdk.Sink, sdk.RecoveryStore, sdk.Inventory, sdk.Replayer and
+// sdk.RefusedLister.
 type Sink struct {
 	raw, lanes line          // for calls of the store
 	spare      spare         // for reading rows back
@@ -34,6 +36,7 @@ type config struct {
 	set      Settings
 	dial     *pgdial.Dialer
 	name     pgx.Identifier
+	typed    *typedtable.Config // nil for a raw sink
 	troubles troubles
 }
 
@@ -46,7 +49,7 @@ func (*Sink) Describe() sdk.Description {
 		Name:    "postgres",
 		Version: "0.1.0",
 		Kind:    sdk.KindSink,
-		Doc:     "Raw records as rows of a PostgreSQL table, once each, with coverage, cursors and epochs in the same transaction.",
+		Doc:     "Records as raw or typed rows in PostgreSQL, once each, with coverage, cursors and epochs in the same transaction.",
 		Schema:  sdk.SchemaOf(Settings{}),
 	}
 }
@@ -70,7 +73,9 @@ func (c *config) within(bound time.Duration) *config {
 // opened is a connection whose database has the table and the store.
 type opened struct {
 	conn  *pgx.Conn
-	table *rawtable.Table
+	name  string             // schema.table
+	table *rawtable.Table    // of a raw sink
+	typed *typedtable.Writer // of a typed one
 	store *pgstore.Store
 }
 
@@ -90,6 +95,9 @@ func (c *config) open(ctx context.Context) (*opened, error) {
 
 func (c *config) prepare(ctx context.Context, o *opened) (err error) {
 	defer c.dial.Watch(ctx, o.conn)()
+	if c.typed != nil {
+		return c.prepareTyped(ctx, o)
+	}
 	err = pgstore.Alone(ctx, o.conn, func(tx pgx.Tx) error {
 		o.table, err = rawtable.Open(ctx, tx.Conn(), c.name, c.set.CreateTable)
 		return err
@@ -97,7 +105,8 @@ func (c *config) prepare(ctx context.Context, o *opened) (err error) {
 	if err != nil {
 		return err
 	}
-	o.store = pgstore.New(c.set.StoreSchema, pgstore.Target{Name: o.table.Name(), SQL: o.table.SQL(), OID: o.table.OID, File: o.table.File})
+	o.name = o.table.Name()
+	o.store = pgstore.New(c.set.StoreSchema, pgstore.Target{Name: o.name, SQL: o.table.SQL(), OID: o.table.OID, File: o.table.File})
 	return o.store.Open(ctx, o.conn)
 }
 

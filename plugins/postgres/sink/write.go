@@ -81,14 +81,18 @@ func (l *lane) attempt(ctx context.Context, t *tx, staged bool) error {
 	return l.db.store.Commit(ctx, l.db.conn, t.list())
 }
 
-// committed notes what is held and answers.
-func (l *lane) committed(t *tx, staged bool) {
+func (l *lane) noteCommit(t *tx) {
 	faultpoint.Hit("committed")
 	l.failures = 0
 	l.trouble.Done()
 	for _, c := range t.changes {
 		c.Apply()
 	}
+}
+
+// committed notes what is held and answers.
+func (l *lane) committed(t *tx, staged bool) {
+	l.noteCommit(t)
 	if staged && l.staged > 0 {
 		l.staged--
 	}

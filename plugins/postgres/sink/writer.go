@@ -22,7 +22,7 @@ func newWriter(ctx context.Context, cfg *config, ses sdk.Session) (*writer, erro
 	var lanes []*lane
 	var workers []sinkkit.Worker
 	for i := range cfg.set.Connections {
-		o, err := cfg.within(ses.Limits.ConnectWithin).open(ctx)
+		o, err := cfg.within(ses.Limits.ConnectWithin).openToWrite(ctx)
 		if err != nil {
 			for _, l := range lanes {
 				l.discard()

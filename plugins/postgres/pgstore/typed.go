@@ -1,0 +1,119 @@
+package pgstore
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/twg-io/twg/sdk"
+	"github.com/twg-io/twg/sdk/coverage"
+)
+
+// Typed tables have no key by which to find a record that comes twice. Coverage
+// alone prevents that, so it is exact for secondaries too, and it stays whatever
+// becomes of the tables. They have no row in targets.
+
+// openTyped refuses to go on from the positions of a raw table of the same name.
+func (st *Store) openTyped(ctx context.Context, tx pgx.Tx) error {
+	var raw bool
+	err := tx.QueryRow(ctx, st.t.expand(`select exists (select from {targets} t join {streams} s using (target)
+		join {coverage} c on c.stream = s.id where target = $1 and c.reason = '')`), st.target).Scan(&raw)
+	if err != nil {
+		return err
+	}
+	if raw {
+		return sdk.Errorf(sdk.KindFatal, "", "%s holds raw records and cannot become a typed table; remove mode, or choose another table. If you have dropped it and want its name, run: delete from %s where stream in (select id from %s where target = %s);",
+			st.target, st.t.coverage, st.t.streams, Literal(st.target))
+	}
+	return st.makeUses(ctx, tx)
+}
+
+// Taken is what typed tables have taken of the stream, whether they gated it then
+// or not. It is nil unless Refresh has read it.
+func (s *State) Taken() *coverage.Set {
+	if s.taken != nil {
+		s.taken.Merge(&s.set)
+	}
+	return s.taken
+}
+
+// Refresh reads Taken anew.
+func (st *Store) Refresh(ctx context.Context, conn *pgx.Conn, states []*State) error {
+	if len(states) == 0 {
+		return nil
+	}
+	byID := map[streamID][]*State{}
+	for _, s := range states {
+		s.taken, s.noted, byID[s.id] = &coverage.Set{}, nil, append(byID[s.id], s)
+	}
+	rows, err := conn.Query(ctx, "select stream, lane, reason, from_position, next_position, crc from "+st.t.coverage+
+		" where stream = any($1) and lane in ('', 'raw')", slices.Collect(maps.Keys(byID)))
+	if err != nil {
+		return err
+	}
+	var i interval
+	var lane string
+	var crc int32
+	_, err = pgx.ForEachRow(rows, []any{&i.stream, &lane, &i.reason, &i.From, &i.Next, &crc}, func() error {
+		for _, s := range byID[i.stream] {
+			if crc != intervalSum(s.Stream, lane, i.reason, i.Interval) {
+				return st.damaged(st.t.coverage, i.stream, s.Stream, fmt.Sprintf("[%d,%d)", i.From, i.Next))
+			}
+			s.take(lane, i)
+		}
+		return nil
+	})
+	return err
+}
+
+func (s *State) take(lane string, i interval) {
+	i.addTo(s.taken)
+	if lane == sdk.LaneOwn {
+		s.noted = append(s.noted, i.Interval)
+	}
+}
+
+// queueSole makes a secondary's commit fail with ErrMoved if another session has
+// written any of its positions since Refresh, or if the interval that it extends is
+// gone. The lock is taken only now, so a host that stalls earlier does not hold it.
+func (st *Store) queueSole(b *pgx.Batch, changes []*Change) {
+	var added, extended intervalColumns
+	for _, c := range changes {
+		if s := c.State; s.Own && len(c.Add.Held()) > 0 {
+			for _, h := range c.Add.Held() {
+				added.add([]interval{{stream: s.id, Interval: h}})
+			}
+			if s.ran = s.endingAt(c.Add.Held()[0].From); !s.ran.Empty() {
+				extended.add([]interval{{stream: s.id, Interval: s.ran}})
+			}
+		}
+	}
+	if len(added.stream) > 0 {
+		b.Queue("select from "+st.t.streams+" where id = any($1) order by id for no key update", added.stream)
+		b.Queue(st.t.expand(soleSQL), added.stream, added.from, added.next, extended.stream, extended.from, extended.next)
+	}
+}
+
+const soleSQL = `select (case when exists (select from {coverage} c join unnest($1::uuid[], $2::bigint[], $3::bigint[]) w (stream, f, n) using (stream)
+			where c.lane in ('', 'raw') and c.reason = '' and c.from_position < w.n and c.next_position > w.f)
+		or cardinality($4::uuid[]) > (select count(*) from (select from {coverage} c join unnest($4::uuid[], $5::bigint[], $6::bigint[]) w (stream, from_position, next_position)
+			using (stream, from_position, next_position) where c.lane = '' for update of c) x)
+	then '` + wordMoved + `' else '1' end)::integer`
+
+func (s *State) endingAt(position int64) coverage.Interval {
+	if i := slices.IndexFunc(s.noted, func(i coverage.Interval) bool { return i.Next == position }); i >= 0 {
+		return s.noted[i]
+	}
+	return coverage.Interval{}
+}
+
+// SkippedSQL is true while twg skip may have a record to send again.
+func (st *Store) SkippedSQL() string {
+	return st.t.expand(`exists (select from {streams} s join {coverage} v on v.stream = s.id
+		where v.lane = 'raw' and v.reason = '`+coverage.Seek.String()+`'
+		and not exists (select from {coverage} h where h.stream = s.id and h.lane = 'raw' and h.reason = '' and h.from_position <= v.from_position and h.next_position >= v.next_position)
+		and s.target = `) + Literal(st.target) + ")"
+}

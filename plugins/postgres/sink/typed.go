@@ -1,0 +1,99 @@
+package sink
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/twg-io/twg/plugins/postgres/pgdial"
+	"github.com/twg-io/twg/plugins/postgres/pgstore"
+	"github.com/twg-io/twg/plugins/postgres/typedtable"
+	"github.com/twg-io/twg/sdk"
+)
+
+var errTyped = sdk.Errorf(sdk.KindRejected, "", "typed tables have no raw records to read back or prune")
+
+// typed returns nil for a raw sink.
+func (s Settings) typed(name pgx.Identifier, contracts []sdk.Contract) (_ *typedtable.Config, diags sdk.Diagnostics) {
+	if s.Mode == "" || name == nil {
+		return nil, nil
+	}
+	pattern, err := typedtable.NewPattern(name)
+	if err != nil {
+		diags.Errorf("table", "Unknown placeholder", "Correct it: "+err.Error()+".")
+		return nil, diags
+	}
+	cfg := &typedtable.Config{Pattern: pattern, Contracts: contracts, Upsert: s.Mode == "upsert", Create: s.CreateTable}
+	return cfg, cfg.Check()
+}
+
+// capabilities has a typed sink's pattern among the canonical targets, besides its
+// tables, because positions are kept under the pattern.
+func (c *config) capabilities() sdk.Capabilities {
+	caps := c.set.capabilities(c.dial, c.name)
+	if c.typed == nil {
+		return caps
+	}
+	caps.Shapes, caps.Replayable, caps.KeepsRefused, caps.Upserts = []sdk.Shape{sdk.ShapeTable}, false, true, c.typed.Upsert
+	caps.Memory = c.set.typedMemory()
+	for _, table := range c.typed.Tables() {
+		if table != c.typed.Pattern.Table {
+			name := append(slices.Clone(c.name[:len(c.name)-1]), table)
+			caps.CanonicalTargets = append(caps.CanonicalTargets, canonical(c.dial, name)...)
+		}
+	}
+	return caps
+}
+
+// prepareTyped opens the store. The tables are left to the connections that write.
+func (c *config) prepareTyped(ctx context.Context, o *opened) (err error) {
+	cfg := *c.typed
+	if cfg.Pattern, err = cfg.Pattern.Resolve(ctx, o.conn); err != nil {
+		return err
+	}
+	o.name = cfg.Pattern.String()
+	o.store = pgstore.New(c.set.StoreSchema, pgstore.Target{Name: o.name, Typed: true})
+	o.typed = typedtable.NewWriter(cfg, o.conn, o.store)
+	return o.store.Open(ctx, o.conn)
+}
+
+// openToWrite is open, and also makes and tries typed tables.
+func (c *config) openToWrite(ctx context.Context) (*opened, error) {
+	o, err := c.open(ctx)
+	if err != nil || o.typed == nil {
+		return o, err
+	}
+	unwatch := c.dial.Watch(ctx, o.conn)
+	err = c.troubles.tables.Note(advise(o.typed.Start(ctx)))
+	unwatch()
+	if err != nil {
+		pgdial.Discard(o.conn)
+		return nil, fmt.Errorf("prepare %s: %w", c.dial.Target(), err)
+	}
+	return o, nil
+}
+
+// ListRefused implements sdk.RefusedLister. Each call has a connection of its own.
+func (s *Sink) ListRefused(ctx context.Context, q sdk.RefusedQuery, f func(*sdk.RefusedRecord) error) error {
+	cfg, err := s.config()
+	if err != nil {
+		return err
+	} else if cfg.typed == nil {
+		return sdk.Errorf(sdk.KindRejected, "list refused records", "only a sink with a mode keeps them")
+	}
+	o, err := cfg.open(ctx)
+	if err != nil {
+		return err
+	}
+	defer pgdial.Discard(o.conn)
+	defer cfg.dial.Watch(ctx, o.conn)()
+	return advise(pgx.BeginTxFunc(ctx, o.conn, pgx.TxOptions{BeginQuery: "begin read only" + limitStall(s.stall)}, func(pgx.Tx) error {
+		tables, err := o.store.RefusedTables(ctx, o.conn, "")
+		if err != nil {
+			return err
+		}
+		return typedtable.ListRefused(ctx, o.conn, tables, q, f)
+	}))
+}

@@ -1,0 +1,110 @@
+package typedtable
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/twg-io/twg/plugins/postgres/copyvalue"
+	"github.com/twg-io/twg/plugins/postgres/pgstore"
+)
+
+// relation is a table as the catalog describes it.
+type relation struct {
+	oid         uint32
+	isTable     bool
+	rowSecurity bool
+	// triggered says that a trigger may fill in columns before a row is inserted.
+	triggered bool
+	signature string
+	columns   []column
+}
+
+type column struct {
+	name, declared                 string
+	typ                            copyvalue.Type
+	notNull, hasDefault, generated bool
+	// folded says that its collation can take different texts for equal.
+	folded bool
+}
+
+func (r *relation) column(name string) *column {
+	if i := slices.IndexFunc(r.columns, func(c column) bool { return c.name == name }); i >= 0 {
+		return &r.columns[i]
+	}
+	return nil
+}
+
+// signatureSQL changes with everything that the way of writing table c depends on.
+const signatureSQL = `encode(sha256(textsend(concat_ws(' ', c.oid, c.relpersistence, row_security_active(c.oid),
+	(select array_agg((attname, atttypid, atttypmod, attcollation, attnotnull, atthasdef, attgenerated) order by attnum)
+		from pg_attribute where attrelid = c.oid and attnum > 0)))), 'hex')`
+
+// wordAltered is in the error of pinSQL, whatever the server's language.
+const wordAltered = "twg: table altered"
+
+// pinSQL keeps a table as it is until the transaction ends, and fails unless that
+// is how it was described.
+func (r *relation) pinSQL(name string) string {
+	return fmt.Sprintf("lock table only %s in row exclusive mode; select (case %s when '%s' then '1' else '%s' end)::integer from pg_class c where c.oid = %s::regclass; ",
+		name, signatureSQL, r.signature, wordAltered, pgstore.Literal(name))
+}
+
+// describe returns nil if there is no such table. The signature is read first, so a
+// change that comes in between makes it stale.
+func describe(ctx context.Context, conn *pgx.Conn, name string) (*relation, error) {
+	r := &relation{}
+	err := conn.QueryRow(ctx, `select c.oid, c.relkind in ('r', 'p'), row_security_active(c.oid),
+		exists (select from pg_trigger where tgrelid = c.oid and tgtype & 7 = 7), `+signatureSQL+` from pg_class c where c.oid = to_regclass($1)`, name).
+		Scan(&r.oid, &r.isTable, &r.rowSecurity, &r.triggered, &r.signature)
+	if errors.Is(err, pgx.ErrNoRows) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	return r, r.readColumns(ctx, conn)
+}
+
+// columnsSQL follows domains to their base types and arrays to their elements. It
+// has a row for each column, followed by one for its elements.
+const columnsSQL = `with recursive walk (attnum, depth, type, modifier) as (
+		select attnum, 0, atttypid, atttypmod from pg_attribute where attrelid = $1 and attnum > 0 and not attisdropped
+		union all
+		select attnum, depth + (typtype <> 'd')::integer, case typtype when 'd' then typbasetype else typelem end, greatest(modifier, typtypmod)
+		from walk join pg_type t on t.oid = type where typtype = 'd' or typcategory = 'A' and depth = 0)
+	select depth > 0, attname::text, format_type(atttypid, atttypmod), attnotnull,
+		atthasdef or attidentity <> '' or (select typdefault is not null from pg_type where oid = atttypid), attgenerated <> '',
+		coalesce((select not collisdeterministic from pg_collation where oid = attcollation), false),
+		type, format_type(type, -1), modifier, typcategory::text, typelem
+	from walk join pg_type t on t.oid = type join pg_attribute using (attnum)
+	where attrelid = $1 and typtype <> 'd' order by attnum, depth`
+
+func (r *relation) readColumns(ctx context.Context, conn *pgx.Conn) error {
+	rows, err := conn.Query(ctx, columnsSQL, r.oid)
+	if err != nil {
+		return err
+	}
+	var c column
+	var isElem bool
+	_, err = pgx.ForEachRow(rows, []any{&isElem, &c.name, &c.declared, &c.notNull, &c.hasDefault, &c.generated, &c.folded,
+		&c.typ.OID, &c.typ.Name, &c.typ.Modifier, &c.typ.Category, &c.typ.ElemOID}, func() error {
+		if isElem {
+			r.columns[len(r.columns)-1].typ.Elem = new(c.typ)
+		} else {
+			r.columns = append(r.columns, c)
+		}
+		return nil
+	})
+	return err
+}
+
+// hasKey reports whether "on conflict" can name these columns.
+func (r *relation) hasKey(ctx context.Context, conn *pgx.Conn, names []string) (ok bool, err error) {
+	err = conn.QueryRow(ctx, `select coalesce(bool_and(indimmediate), false) from pg_index
+		where indrelid = $1 and indisunique and indisvalid and indpred is null and indnkeyatts = cardinality($2::text[])
+		and $2 <@ array(select attname::text from pg_attribute where attrelid = $1 and attnum = any(indkey[0:indnkeyatts - 1]))`, r.oid, names).Scan(&ok)
+	return ok, err
+}

@@ -1,0 +1,81 @@
+package typedtable
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+)
+
+// admitLate takes out of k what must not be written out of order: retries that
+// somebody else has dealt with, and rows whose key was deleted after them.
+func (w *Writer) admitLate(ctx context.Context, k *work, pieces []*Piece) error {
+	if err := w.exec(ctx, ""); err != nil {
+		return err
+	}
+	released, err := w.release(ctx, pieces)
+	if err != nil {
+		return fmt.Errorf("remove retried records: %w", err)
+	}
+	gone := func(r record) bool { return r.Batch.Typed.Retry && !released[r] }
+	k.rows = slices.DeleteFunc(k.rows, func(r row) bool { return gone(r.record()) })
+	k.refusals = slices.DeleteFunc(k.refusals, func(r refusal) bool { return gone(r.record) })
+	if !w.cfg.Upsert {
+		return nil
+	}
+	for _, t := range k.targets {
+		if err := w.dropOvertaken(ctx, k, t); err != nil {
+			return fmt.Errorf("read %s: %w", t.deleted, err)
+		}
+	}
+	return nil
+}
+
+// release removes retried records from the refused ones, and returns those that
+// were still there. They may have been refused under another contract.
+func (w *Writer) release(ctx context.Context, pieces []*Piece) (map[record]bool, error) {
+	tables, err := w.store.RefusedTables(ctx, w.conn, "")
+	if err != nil {
+		return nil, err
+	}
+	records, released, b := retried(pieces), map[record]bool{}, &pgx.Batch{}
+	ids := slices.Collect(maps.Keys(records))
+	for _, name := range tables {
+		b.Queue("delete from "+name+" where _twg_record_id = any($1) returning _twg_record_id", ids).Query(func(rows pgx.Rows) error {
+			found, err := pgx.CollectRows(rows, pgx.RowTo[[16]byte])
+			for _, id := range found {
+				released[records[id]] = true
+			}
+			return err
+		})
+	}
+	return released, w.conn.SendBatch(ctx, b).Close()
+}
+
+// retried has each record once, even if it was sent twice.
+func retried(pieces []*Piece) map[[16]byte]record {
+	out := map[[16]byte]record{}
+	for _, p := range pieces {
+		for at := p.Rows.From; at < p.Rows.To && p.Batch.Typed.Retry; at++ {
+			out[p.Batch.ID(at)] = record{p, at}
+		}
+	}
+	return out
+}
+
+func (w *Writer) dropOvertaken(ctx context.Context, k *work, t *target) error {
+	late := func(r row) bool { return r.target == t && r.piece.Late }
+	notes, err := w.readDeleted(ctx, t, filter(k.rows, late))
+	k.rows = slices.DeleteFunc(k.rows, func(r row) bool {
+		return late(r) && slices.ContainsFunc(notes[keyID(r.keyText())], r.version().overtakenBy)
+	})
+	return err
+}
+
+// overtakenBy reports that, had v come in its turn, the other would have undone it.
+func (v version) overtakenBy(other version) bool {
+	v.nanos = 0 // notes have none
+	return !v.follows(other) && v.compareTime(other) <= 0
+}

@@ -1,0 +1,56 @@
+package typedtable
+
+import (
+	"context"
+	"slices"
+
+	"github.com/twg-io/twg/plugins/postgres/pgstore"
+	"github.com/twg-io/twg/sdk"
+)
+
+// register enters a route's tables in the store, unless that would mix up the rows
+// or the positions of two writers.
+func (w *Writer) register(ctx context.Context, r route) error {
+	p := w.cfg.Pattern
+	use := pgstore.Use{Target: p.String(), Topic: r.topic, Contract: r.contract, Schema: p.Schema, Tables: p.names(r)}
+	others, err := w.store.UsesNear(ctx, w.conn, use)
+	if err != nil {
+		return err
+	}
+	for _, other := range others {
+		if err := w.checkNames(use, other); err != nil {
+			return err
+		}
+	}
+	if err := w.checkPositions(use, others); err != nil {
+		return err
+	}
+	return w.store.AddUse(ctx, w.conn, use)
+}
+
+func (w *Writer) checkNames(use, other pgstore.Use) error {
+	ours, theirs := route{use.Topic, use.Contract}, route{other.Topic, other.Contract}
+	shared := slices.IndexFunc(use.Tables, func(name string) bool { return slices.Contains(other.Tables, name) })
+	switch {
+	case shared < 0:
+	case use.Tables[0] != other.Tables[0],
+		use.Target == other.Target && w.cfg.contract(other.Contract) != nil && w.cfg.apart(ours, theirs):
+		return sdk.Errorf(sdk.KindFatal, "", "%w. If the first is no longer in use, run: %s", collision(use.Tables[shared], theirs, ours), w.store.ForgetSQL(other))
+	case use.Target != other.Target && use.Topic == other.Topic && use.Topic != "":
+		return sdk.Errorf(sdk.KindFatal, "", "what it holds of topic %q is recorded under table = %q, so rows could be written twice. Restore that setting, or stop all hosts and run: %s",
+			use.Topic, other.Target, w.store.AdoptSQL(other))
+	}
+	return nil
+}
+
+// checkPositions finds another pipeline that has the same topic and the same
+// pattern: each would skip what the other has written into its own tables.
+func (w *Writer) checkPositions(use pgstore.Use, others []pgstore.Use) error {
+	others = slices.DeleteFunc(others, func(o pgstore.Use) bool { return o.Target != use.Target || o.Topic != use.Topic })
+	ours := slices.ContainsFunc(others, func(o pgstore.Use) bool { return w.cfg.contract(o.Contract) != nil })
+	if ours || len(others) == 0 || use.Topic == "" || !w.cfg.Pattern.byContract() {
+		return nil
+	}
+	return sdk.Errorf(sdk.KindFatal, "", "the positions of topic %q under table = %q are those of contract %q. If that is another pipeline's, give this one its own store_schema. To go on from those positions, run: %s",
+		use.Topic, use.Target, others[0].Contract, w.store.ForgetSQL(others[0]))
+}

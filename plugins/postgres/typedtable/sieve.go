@@ -1,0 +1,138 @@
+package typedtable
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/twg-io/twg/plugins/postgres/verdict"
+)
+
+// sieve writes rows one by one, in the order of their records, and leaves out the
+// records that a table refuses. A window of statements shares a round trip and a
+// savepoint. The server tells which one failed, so nothing is searched for, and a
+// refusal costs at most three round trips however many rows there are.
+type sieve struct {
+	w *Writer
+	// settle keeps or undoes the last window. It is sent with the next one.
+	settle  []string
+	refused map[record]error
+}
+
+var (
+	keepWindow = []string{"release twg", "savepoint twg"}
+	undoWindow = []string{"rollback to twg"}
+)
+
+// maxPasses bounds how often a row is tried that lacks what a later row may bring.
+const maxPasses = 8
+
+// sift checks deferred constraints at once, because an error at the commit names
+// no row. Foreign keys get their due by further passes.
+func (w *Writer) sift(ctx context.Context, rows []row) (map[record]error, error) {
+	s := &sieve{w: w, refused: map[record]error{}}
+	if err := w.exec(ctx, "set constraints all immediate; savepoint twg"); err != nil {
+		return nil, err
+	}
+	for pass, todo := 0, rows; pass < maxPasses && len(todo) > 0; pass++ {
+		if err := s.pass(ctx, todo); err != nil {
+			return nil, err
+		}
+		tried := len(todo)
+		if todo = s.orphans(rows); len(todo) == tried {
+			break
+		}
+	}
+	return s.refused, w.exec(ctx, strings.Join(slices.Concat(s.settle, []string{"release twg"}), "; "))
+}
+
+func (s *sieve) pass(ctx context.Context, rows []row) error {
+	for _, r := range rows {
+		delete(s.refused, r.record())
+	}
+	for window := maxWindow; len(rows) > 0; {
+		_, n := recordAt(rows, min(window, len(rows))-1)
+		at, err := s.try(ctx, rows[:n])
+		if err == nil {
+			rows, window = rows[n:], min(2*window, maxWindow)
+			continue
+		}
+		if at < 0 || at >= n || !Refuses(err) {
+			return err
+		}
+		from, to := recordAt(rows, at)
+		if from > 0 { // those before it first
+			window = from
+			continue
+		}
+		if err := s.refuse(rows[0].record(), err); err != nil {
+			return err
+		}
+		rows, window = rows[to:], max(window/2, 1)
+	}
+	return nil
+}
+
+func (s *sieve) try(ctx context.Context, rows []row) (at int, err error) {
+	b := &pgconn.Batch{}
+	for _, sql := range s.settle {
+		b.ExecParams(sql, nil, nil, nil, nil)
+	}
+	if at, err = s.w.queue(b, rows); err != nil {
+		return at, err
+	}
+	at, err = s.w.send(ctx, b, len(s.settle), rows)
+	if s.settle = keepWindow; err != nil {
+		s.settle = undoWindow
+	}
+	return at, err
+}
+
+// refuse gives up early on a transaction that is certain to come again.
+func (s *sieve) refuse(r record, cause error) error {
+	s.refused[r] = cause
+	if verdict.Code(cause) == foreignKeyViolation {
+		return nil
+	}
+	return r.checkWhole(cause)
+}
+
+func (r record) checkWhole(cause error) error {
+	if r.Batch.Typed.Whole {
+		return nil
+	}
+	return fmt.Errorf("%w: position %d of %s: %s", ErrNeedsWhole, r.position(), r.Stream, printable(verdict.Reason(cause)))
+}
+
+// recordAt returns the rows of the record of rows[at]. They stand or fall together.
+func recordAt(rows []row, at int) (from, to int) {
+	rec := rows[at].record()
+	for from = at; from > 0 && rows[from-1].record() == rec; {
+		from--
+	}
+	for to = at + 1; to < len(rows) && rows[to].record() == rec; {
+		to++
+	}
+	return from, to
+}
+
+// orphans are the rows that a foreign key refused, unless a later row of their key
+// has been written.
+func (s *sieve) orphans(rows []row) []row {
+	out := slices.DeleteFunc(slices.Clone(rows), func(r row) bool { return verdict.Code(s.refused[r.record()]) != foreignKeyViolation })
+	if len(out) == 0 || !s.w.cfg.Upsert {
+		return out
+	}
+	written, overtaken := map[string]bool{}, map[record]bool{}
+	for _, r := range slices.Backward(rows) {
+		if key := r.target.name + r.keyText(); s.refused[r.record()] == nil {
+			written[key] = true
+		} else if written[key] {
+			overtaken[r.record()] = true
+		}
+	}
+	return slices.DeleteFunc(out, func(r row) bool { return overtaken[r.record()] })
+}

@@ -1,0 +1,113 @@
+package typedtable
+
+import (
+	"context"
+	"slices"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/twg-io/twg/internal/faultpoint"
+	"github.com/twg-io/twg/plugins/postgres/verdict"
+)
+
+// maxWindow is how many statements of one row each are sent in one round trip.
+const maxWindow = 256
+
+func (w *Writer) prepare(ctx context.Context, t *target) (err error) {
+	source := t.parametersSQL()
+	if t.put, err = w.prepareOne(ctx, t, t.putSQL(source)); err != nil || !t.upsert {
+		return err
+	}
+	if t.patch, err = w.prepareOne(ctx, t, t.patchSQL(source)); err != nil {
+		return err
+	}
+	t.remove, err = w.prepareOne(ctx, t, t.removeSQL(source))
+	return err
+}
+
+// prepareOne adds the signature because a type's name may come to mean another type.
+// Explaining the statement checks its privileges without firing a trigger.
+func (w *Writer) prepareOne(ctx context.Context, t *target, sql string) (name string, err error) {
+	sql += " -- " + t.rel.signature
+	statement, err := w.conn.Prepare(ctx, sql, sql)
+	if err != nil {
+		return "", err
+	}
+	nulls := make([][]byte, len(statement.ParamOIDs))
+	_, err = w.conn.PgConn().ExecParams(ctx, "explain "+sql, nulls, nil, nil, nil).Close()
+	return statement.Name, err
+}
+
+func (r row) statement() string {
+	switch {
+	case r.deletes():
+		return r.target.remove
+	case r.partial():
+		return r.target.patch
+	}
+	return r.target.put
+}
+
+// sendAll writes rows one by one, and fails if the table refuses any.
+func (w *Writer) sendAll(ctx context.Context, rows []row) error {
+	if err := w.exec(ctx, ""); err != nil {
+		return err
+	}
+	for window := range slices.Chunk(rows, maxWindow) {
+		b := &pgconn.Batch{}
+		if _, err := w.queue(b, window); err != nil {
+			return err
+		}
+		if _, err := w.send(ctx, b, 0, window); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+var binaryFormat = []int16{pgx.BinaryFormatCode}
+
+// queue adds a statement for each row. An error is about rows[at].
+func (w *Writer) queue(b *pgconn.Batch, rows []row) (at int, err error) {
+	var params [][]byte
+	for i, r := range rows {
+		fields, err := r.appendTo(w.buf[:0])
+		if err != nil {
+			return i, err
+		}
+		params = splitFields(params[:0], fields)
+		b.ExecPrepared(r.statement(), params, binaryFormat, nil)
+		w.recycle(fields)
+	}
+	return 0, nil
+}
+
+func splitFields(out [][]byte, fields []byte) [][]byte {
+	for len(fields) > 0 {
+		if n := int32(be.Uint32(fields)); n < 0 {
+			out, fields = append(out, nil), fields[4:]
+		} else {
+			out, fields = append(out, fields[4:4+n]), fields[4+n:]
+		}
+	}
+	return out
+}
+
+// send runs a batch in which leading statements come before those of the rows. An
+// error is about rows[at] if there is such a row.
+func (w *Writer) send(ctx context.Context, b *pgconn.Batch, leading int, rows []row) (at int, err error) {
+	results, err := w.conn.PgConn().ExecBatch(ctx, b).ReadAll()
+	faultpoint.Hit("copying")
+	at = -leading
+	for _, res := range results {
+		if res.Err != nil {
+			break
+		}
+		if err == nil && at >= 0 && !rows[at].target.upsert && res.CommandTag.RowsAffected() == 0 {
+			return at, verdict.ErrDropped
+		}
+		at++
+	}
+	return at, err
+}

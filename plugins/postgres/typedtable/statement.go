@@ -1,0 +1,100 @@
+package typedtable
+
+import (
+	"fmt"
+	"slices"
+)
+
+// Statements call their input s and the table t. The input is either the staging
+// table or one row of parameters.
+
+// input is a column of s.
+type input struct{ name, typ string }
+
+// inputs have neither domains nor modifiers: a row that deletes is mostly nulls.
+func (t *target) inputs() (out []input) {
+	for _, f := range t.written() {
+		in := input{f.quoted(), f.typ.Name}
+		if f.typ.Parsed() {
+			in.typ = "text"
+		}
+		out = append(out, in)
+	}
+	if t.upsert {
+		out = append(out, input{"_twg_delete", "boolean"}, input{"_twg_unchanged", "bytea"})
+	}
+	return out
+}
+
+func (t *target) parametersSQL() string {
+	n := 0
+	return "(select " + list(t.inputs(), func(in input) string {
+		n++
+		return fmt.Sprintf("$%d::%s as %s", n, in.typ, in.name)
+	}) + ")"
+}
+
+func (f field) quoted() string { return quote(f.name) }
+
+// of spells the field of a row in its base type.
+func (f field) of(alias string) string { return alias + "." + f.quoted() + "::" + f.typ.Name }
+
+func fieldsOf(alias string, fields []field) string {
+	return list(fields, func(f field) string { return f.of(alias) })
+}
+
+// putSQL writes the rows of source that do not delete.
+func (t *target) putSQL(source string) string {
+	return t.insertSQL(fieldsOf("s", t.written()), source+" s")
+}
+
+// patchSQL is putSQL for rows that may leave columns unchanged. The old values are
+// looked up first, because constraints are checked before a conflict is found.
+func (t *target) patchSQL(source string) string {
+	values := list(t.written(), func(f field) string {
+		if f.encode == nil { // an origin
+			return f.of("s")
+		}
+		return fmt.Sprintf("case get_bit(s._twg_unchanged, %d) when 1 then %s else %s end", f.source, f.of("o"), f.of("s"))
+	})
+	return t.insertSQL(values, fmt.Sprintf("%s s left join lateral (select * from %s t where s._twg_unchanged is not null and %s for no key update) o on true", source, t.name, t.sameKeySQL()))
+}
+
+func (t *target) insertSQL(values, from string) string {
+	sql := fmt.Sprintf("insert into %s as t (%s) overriding system value select %s from %s", t.name, list(t.written(), field.quoted), values, from)
+	if !t.upsert {
+		return sql
+	}
+	return fmt.Sprintf("%s where not s._twg_delete on conflict (%s) do %s", sql, list(t.keys, field.quoted), t.updateSQL())
+}
+
+func (t *target) updateSQL() string {
+	rest := slices.DeleteFunc(t.written(), func(f field) bool {
+		return slices.ContainsFunc(t.keys, func(k field) bool { return k.column == f.column })
+	})
+	if len(rest) == 0 {
+		return "nothing"
+	}
+	return "update set " + list(rest, func(f field) string { return f.quoted() + " = excluded." + f.quoted() }) + " where " + t.winsSQL("excluded")
+}
+
+func (t *target) removeSQL(source string) string {
+	return fmt.Sprintf("delete from %s t using %s s where s._twg_delete and %s and %s", t.name, source, t.sameKeySQL(), t.winsSQL("s"))
+}
+
+func (t *target) sameKeySQL() string {
+	return "(" + fieldsOf("t", t.keys) + ") = (" + fieldsOf("s", t.keys) + ")"
+}
+
+// winsSQL is target.wins for a new row and the one that the table has.
+func (t *target) winsSQL(alias string) string {
+	follows := "true"
+	if t.tracked {
+		follows = fmt.Sprintf(`case when (t._twg_partition, t._twg_topic, t._twg_incarnation, t._twg_cluster) = (%[1]s._twg_partition, %[1]s._twg_topic, %[1]s._twg_incarnation, %[1]s._twg_cluster)
+			then %[1]s._twg_position >= t._twg_position else %[1]s._twg_timestamp_ms >= t._twg_timestamp_ms end is not false`, alias)
+	}
+	if len(t.eventTime) == 0 {
+		return follows
+	}
+	return fmt.Sprintf("case when (%[1]s) > (%[2]s) then true when (%[1]s) < (%[2]s) then false else %[3]s end", fieldsOf(alias, t.eventTime), fieldsOf("t", t.eventTime), follows)
+}

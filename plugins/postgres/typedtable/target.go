@@ -1,0 +1,138 @@
+package typedtable
+
+import (
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+
+	"github.com/jackc/pgx/v5/pgtype"
+
+	"github.com/twg-io/twg/plugins/postgres/copyvalue"
+	"github.com/twg-io/twg/sdk"
+)
+
+// target is a contract bound to a table as it was when one connection opened it.
+type target struct {
+	name, refused, deleted string // qualified and quoted
+	stored                 string // the table's name alone
+	contract               *sdk.Contract
+	upsert                 bool
+
+	rel *relation
+	// fields hold the contract's values; keys and eventTime are among them.
+	fields, keys, eventTime []field
+	// origins are those of originColumns that the table has.
+	origins []field
+	// tracked says that rows have their stream, position and timestamp.
+	tracked bool
+	// put, patch and remove name the prepared statements for one row.
+	put, patch, remove string
+}
+
+// field is a column that gets values.
+type field struct {
+	*column
+	// source is an index into the contract's columns, or into originColumns.
+	source int
+	encode copyvalue.Encoder
+}
+
+func (c Config) newTarget(r route) *target {
+	p, names := c.Pattern, c.Pattern.names(r)
+	return &target{name: p.qualify(names[0]), refused: p.qualify(names[1]), deleted: p.qualify(names[2]), stored: names[0],
+		contract: c.contract(r.contract), upsert: c.Upsert}
+}
+
+// bind chooses encoders for the types that rel has, or says all that is in the way.
+func (t *target) bind(rel *relation) error {
+	t.rel = rel
+	var problems []string
+	for i, col := range t.contract.Columns {
+		problems = append(problems, t.bindColumn(i, col)...)
+	}
+	problems = slices.Concat(problems, t.bindOrigins(), t.unfilled())
+	if len(problems) > 0 {
+		return sdk.Errorf(sdk.KindFatal, "", "it does not fit contract %q, and twg changes no column. %s", t.contract.Name, strings.Join(problems, " "))
+	}
+	return nil
+}
+
+func (t *target) bindColumn(i int, col sdk.Column) (problems []string) {
+	have, decides := t.rel.column(col.Name), t.upsert && col.Name == t.contract.EventTime
+	if have.generated {
+		if t.isKey(col) || decides {
+			return []string{t.advise(have, "is generated, but decides which row is replaced", "drop expression")}
+		}
+		return nil
+	}
+	f := field{have, i, copyvalue.For(col.Type, have.typ)}
+	if f.encode == nil || decides && !keepsOrder(col.Type, have.typ) {
+		return []string{t.wrongType(have, col.Type.String(), copyvalue.Declare(col.Type))}
+	}
+	if col.Nullable && have.notNull {
+		slog.Warn(t.advise(have, "is not null, so records without it will be refused", "drop not null"))
+	}
+	t.add(t.withNanos(col, f), t.isKey(col), decides)
+	return nil
+}
+
+// keepsOrder is false where times or numbers would be compared as text.
+func keepsOrder(from sdk.Type, to copyvalue.Type) bool {
+	return from.Kind == sdk.TypeString || strings.ContainsAny(to.Category, "DN")
+}
+
+func (t *target) withNanos(col sdk.Column, f field) []field {
+	nanos := t.rel.column(t.nanosName(col))
+	if nanos == nil || nanos.typ.OID != pgtype.Int2OID || f.typ.OID != pgtype.TimestampOID && f.typ.OID != pgtype.TimestamptzOID {
+		return []field{f}
+	}
+	return []field{{f.column, f.source, copyvalue.Micros(f.typ)}, {nanos, f.source, copyvalue.Nanos}}
+}
+
+func (t *target) add(fields []field, key, eventTime bool) {
+	t.fields = append(t.fields, fields...)
+	if key {
+		t.keys = append(t.keys, fields...)
+	}
+	if eventTime {
+		t.eventTime = fields
+	}
+}
+
+func (t *target) bindOrigins() (problems []string) {
+	t.tracked = true
+	for i, o := range originColumns {
+		switch have := t.rel.column(o.name); {
+		case have == nil:
+			t.tracked = t.tracked && i == originID
+		case have.typ.Name != o.typ:
+			problems = append(problems, t.wrongType(have, o.typ, o.typ))
+		default:
+			t.origins = append(t.origins, field{column: have, source: i})
+		}
+	}
+	return problems
+}
+
+// unfilled finds the columns for whose sake every row would be refused.
+func (t *target) unfilled() (problems []string) {
+	written := t.written()
+	for _, c := range t.rel.columns {
+		ours := t.index(c.name) >= 0 || slices.ContainsFunc(written, func(f field) bool { return f.name == c.name })
+		if !ours && c.notNull && !c.hasDefault && !t.rel.triggered {
+			problems = append(problems, t.advise(&c, "is not null, has no default and is not in the contract", "drop not null"))
+		}
+	}
+	return problems
+}
+
+func (t *target) written() []field { return slices.Concat(t.fields, t.origins) }
+
+func (t *target) wrongType(c *column, values, want string) string {
+	return t.advise(c, fmt.Sprintf("is %s, which is no type for %s", c.declared, values), fmt.Sprintf("type %s using %s::text::%[1]s", want, quote(c.name)))
+}
+
+func (t *target) advise(c *column, problem, change string) string {
+	return fmt.Sprintf("Column %s %s. Change the contract, or run: alter table %s alter column %[1]s %[4]s;", quote(c.name), problem, t.name, change)
+}

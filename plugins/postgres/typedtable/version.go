@@ -1,0 +1,72 @@
+package typedtable
+
+import (
+	"cmp"
+
+	"github.com/apache/arrow-go/v18/arrow/array"
+
+	"github.com/twg-io/twg/plugins/postgres/copyvalue"
+	"github.com/twg-io/twg/sdk"
+)
+
+// version is what decides between two rows of one key.
+type version struct {
+	stream              sdk.Stream
+	position, timestamp int64
+	// timed says that there is an event time.
+	timed       bool
+	time, nanos int64
+}
+
+// timeKinds are the event times that a version can hold.
+var timeKinds = []sdk.TypeKind{sdk.TypeTimestamp, sdk.TypeDate, sdk.TypeInt32, sdk.TypeInt64}
+
+func (r row) version() version {
+	rec := r.record()
+	v := version{stream: rec.Stream, position: rec.position(), timestamp: rec.timestamp()}
+	if len(r.target.eventTime) > 0 {
+		v.time, v.nanos, v.timed = r.eventTime()
+	}
+	return v
+}
+
+func (r row) eventTime() (time, nanos int64, ok bool) {
+	values := r.values.Columns[r.target.eventTime[0].source]
+	switch a := values.(type) {
+	case *array.Timestamp:
+		time, nanos = copyvalue.SplitTime(a, r.i)
+	case *array.Date32:
+		time = a.Value(r.i).ToTime().UnixMicro()
+	case *array.Int32:
+		time = int64(a.Value(r.i))
+	case *array.Int64:
+		time = a.Value(r.i)
+	default:
+		return 0, 0, false
+	}
+	return time, nanos, values.IsValid(r.i)
+}
+
+// follows compares by position within a stream, and by timestamp between streams.
+func (v version) follows(old version) bool {
+	if v.stream == old.stream {
+		return v.position >= old.position
+	}
+	return v.timestamp >= old.timestamp
+}
+
+// compareTime is 0 unless both have an event time.
+func (v version) compareTime(old version) int {
+	if !v.timed || !old.timed {
+		return 0
+	}
+	return cmp.Or(cmp.Compare(v.time, old.time), cmp.Compare(v.nanos, old.nanos))
+}
+
+// wins reports that a row which arrives replaces the one that is there.
+func (t *target) wins(v, old version) bool {
+	if c := v.compareTime(old); c != 0 {
+		return c > 0
+	}
+	return !t.tracked || v.follows(old)
+}
