@@ -18,7 +18,7 @@ func (b *builder) takeChange(event value.Value) *verdict {
 	b.setDialect(&b.reader.decoded)
 	switch op := event.Field("op"); op.Text() {
 	case "c", "r":
-		return b.write(event.Field("after"))
+		return b.settle(b.asNewKey(b.judge(event.Field("after"))))
 	case "u":
 		return b.update(event.Field("before"), event.Field("after"))
 	case "d":
@@ -73,13 +73,19 @@ func (b *builder) update(before, after value.Value) *verdict {
 		b.takeBackDelete()
 		return b.write(after)
 	}
-	if v == nil && len(b.unchanged) > 0 {
-		v = refuse(sdk.RefusedByContract, "primary_key", errNeedsUnchanged)
-	}
-	if v != nil && v != filtered {
+	if v = b.asNewKey(v); v != nil && v != filtered {
 		b.takeBackDelete()
 	}
 	return b.settle(v)
+}
+
+// asNewKey refuses a partial row after a change of key: the values that it would keep
+// went with the old key.
+func (b *builder) asNewKey(v *verdict) *verdict {
+	if v == nil && len(b.unchanged) > 0 {
+		return refuse(sdk.RefusedByContract, "primary_key", errNeedsUnchanged)
+	}
+	return v
 }
 
 func (b *builder) keyMayDiffer(before, after value.Value) bool {

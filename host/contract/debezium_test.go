@@ -73,6 +73,7 @@ func TestDebeziumUnchangedValues(t *testing.T) {
 	expect(t, setOf(s), Upsert, `
 		{"op":"u","after":{"id":1,"s":"??","b":"Pz8=","l":[63,63],"x":["??"]}} -> 1`+strings.Repeat(" unchanged", 5)+`
 		{"op":"u","after":{"id":1,"s":"a","l":[63,64]}} -> 1 "a" null [63,64] 1 null
+		{"op":"c","after":{"id":2,"s":"??"}} -> !contract(primary_key)
 		{"op":"u","before":{"id":1},"after":{"id":2,"s":"??"}} -> !REPLICA IDENTITY FULL`)
 	expect(t, setOf(s), Append, `
 		{"op":"u","after":{"id":1,"s":"a","b":"Pz8="}} -> 1 "a" null null 1 null
