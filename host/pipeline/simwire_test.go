@@ -35,5 +35,8 @@ func wired(t *testing.T, p sdk.Plugin) *wire.Client {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if _, _, err := c.Configure(t.Context(), sdk.Settings{}); err != nil { // agrees on features
+		t.Fatal(err)
+	}
 	return c
 }
