@@ -29,6 +29,7 @@ func (p *looked) view(secrets *config.Secrets) view.Pipeline {
 		},
 		Sink:    sinkView(p, hide),
 		Streams: []view.Stream{}, Plugins: p.plugins(secrets), Flow: flowView(p),
+		Tables: p.run.typed.view(), Contracts: p.run.drift.view(),
 	}
 	v.Hang, v.HangSince = p.hang()
 	if p.run.source != nil {
@@ -100,7 +101,7 @@ func streamView(st pipeline.StreamStatus, secrets *config.Secrets) view.Stream {
 func (p *looked) lane(s pipeline.SecondaryStatus, hide func(error) string) view.Lane {
 	l, b := &s.Live, &s.Backlog
 	v := view.Lane{
-		Name: s.Name, Live: p.run.Role != config.RoleRecovery, Recovers: p.run.Role != config.RoleIngest, Open: l.Open,
+		Name: s.Name, Live: p.run.Role != config.RoleRecovery && !l.Follows, Recovers: p.run.Role != config.RoleIngest, Open: l.Open,
 		BufferedBytes: l.Buffered, Delivered: l.Delivered, ShedBatches: l.Sheds, ShedRows: l.ShedRows, SetAside: l.SetAside + b.SetAside,
 		GivenUp: l.GivenUp, Restarts: l.Restarts,
 		Looked: b.At, Unclaimed: int64(b.Unclaimed), LivePositions: b.Live,

@@ -29,7 +29,17 @@ func (r *run) prepare(ctx context.Context, l launcher, p *checkedPipeline, giveU
 	cfg.CommandArgs = r.app.commandArgs(r.config, p, r.File)
 	cfg.FlowControl.Memory = r.memory
 	cfg.FlowControl.Hung = func(err error) { endHung(r.app.stderr, r.about(&pipelineRun{checkedPipeline: p}, err)) }
-	return &pipelineRun{checkedPipeline: p, pipe: pipeline.New(cfg), startup: start, processes: processesOf(p, &cfg)}, nil
+	sinks := p.openTables(r.maxRefusedPercent(p), r.log)
+	sinks.attach(&cfg)
+	return &pipelineRun{checkedPipeline: p, pipe: pipeline.New(cfg), startup: start, processes: processesOf(p, &cfg),
+		typed: sinks, drift: newDrift(p, r.secrets), listRefused: cfg.Command("refused", "list")}, nil
+}
+
+func (r *run) maxRefusedPercent(p *checkedPipeline) float64 {
+	if r.AcceptRefused {
+		return anyShare
+	}
+	return p.MaxRefusedPercent
 }
 
 // reach asks the store of a host that only recovers, which opens no session by
@@ -98,7 +108,7 @@ func assemble(ctx context.Context, l launcher, p *checkedPipeline, start *startu
 func secondary(ctx context.Context, l launcher, role config.Role, s checkedSink) (pipeline.Secondary, error) {
 	out := pipeline.Secondary{Name: s.Name, Caps: s.plugin.caps, Buffer: s.Buffer, Attempts: s.Attempts}
 	var err error
-	if role != config.RoleRecovery {
+	if role != config.RoleRecovery && !out.Caps.Upserts {
 		if out.Sink, err = l.sink(ctx, s.plugin); err != nil {
 			return out, err
 		}

@@ -25,6 +25,7 @@ type cli struct {
 	Status   statusCmd   `cmd:"" help:"Show where each sink of a pipeline stands, as its primary-raw sink knows it."`
 	Top      topCmd      `cmd:"" help:"Watch a running host."`
 	Recover  recoverCmd  `cmd:"" help:"Rebuild what a secondary sink lacks from the primary-raw sink, now."`
+	Refused  refusedCmd  `cmd:"" help:"Look at the records that typed sinks have refused, and retry them."`
 	Skip     skipCmd     `cmd:"" help:"Save one record to a file and go on without it, or send it again."`
 	Reset    resetCmd    `cmd:"" help:"Begin streams anew, after saying what that repeats or deletes."`
 	Raw      rawCmd      `cmd:"" help:"Look after the primary-raw sink."`

@@ -45,6 +45,9 @@ func (c *interventionFlags) intervene(ctx context.Context, a *app, also parts, d
 	if err := in.launch(ctx); err != nil {
 		return err
 	}
+	sinks := in.p.openTables(anyShare, f.log)
+	defer sinks.close()
+	sinks.attach(&in.cfg)
 	return do(in)
 }
 

@@ -15,7 +15,9 @@ func laneLine(s pipeline.SecondaryStatus) string {
 			parts = append(parts, grouped(n)+" "+what)
 		}
 	}
-	if live := s.Live; live.Name != "" {
+	if live := s.Live; live.Follows {
+		parts = append(parts, "follows raw")
+	} else if live.Name != "" {
 		if !live.Open {
 			parts = append(parts, "no session")
 		}

@@ -64,6 +64,9 @@ func (p *progress) show() {
 	for i, r := range p.runs {
 		s, now := r.pipe.Status(), time.Now()
 		line := progressLine(r.Name, s, &p.last[i], now, r.source != nil)
+		if n := totalRefused(r.typed.view()); n > 0 {
+			line += "; " + grouped(n) + " refused"
+		}
 		line = withWaits(r.Name, line, r.waits(&s, p.secrets, now), now, p.screen.terminal)
 		lines[i] = p.secrets.Hide(line) // a topic's name may be one
 	}

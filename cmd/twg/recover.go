@@ -8,7 +8,9 @@ import (
 	"log/slog"
 	"strings"
 
+	"github.com/twg-io/twg/host/admin/view"
 	"github.com/twg-io/twg/host/config"
+	"github.com/twg-io/twg/host/typed"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -41,6 +43,7 @@ type recoverParts struct {
 	store           sdk.RecoveryStore
 	sink            sdk.Sink // the secondary, in a process of its own
 	caps            sdk.Capabilities
+	tables          *typed.Tables // nil: the sink is raw
 	attempts        int
 	recovery        config.Recovery
 	limits          sdk.Limits
@@ -77,6 +80,8 @@ type recoverResult struct {
 	Unsent int64 `json:"unsent"`
 	// Refused are those that it has refused again.
 	Refused int64 `json:"refused_again"`
+	// Tables are there if the sink is typed.
+	Tables []view.Table `json:"tables,omitempty"`
 }
 
 func (c *recoverCmd) request() (recoverRequest, error) {
@@ -116,12 +121,16 @@ func (c *recoverCmd) Run(ctx context.Context, a *app) error {
 	if err != nil {
 		return err
 	}
+	sinks := p.openTables(anyShare, parts.log)
+	defer sinks.close()
+	parts.tables = sinks.tables[s.Name]
 	result, err := a.newRecoverer(parts).Recover(ctx, request, func(r recoverResult) {
 		if show.terminal {
 			show.show(r.progress(c.Sink))
 		}
 	})
 	show.keep()
+	result.Tables = sinks.view()
 	if err != nil {
 		return errors.Join(f.about(p, err), c.write(f.app, result))
 	}
@@ -136,7 +145,7 @@ func (c *recoverCmd) secondary(p *checkedPipeline) (checkedSink, error) {
 	var names []string
 	for _, s := range p.secondaries() {
 		if s.Name == c.Sink {
-			return s, nil
+			return s, c.fits(s)
 		}
 		names = append(names, s.Name)
 	}
@@ -144,6 +153,14 @@ func (c *recoverCmd) secondary(p *checkedPipeline) (checkedSink, error) {
 		return checkedSink{}, usageError("sink %q gates: nothing is behind it that it could be rebuilt from", c.Sink)
 	}
 	return checkedSink{}, usageError("pipeline %q has no secondary sink %q; there are: %s", p.Name, c.Sink, orDash(strings.Join(names, ", ")))
+}
+
+// fits refuses what would bring records out of order to a sink that upserts.
+func (c *recoverCmd) fits(s checkedSink) error {
+	if s.plugin.caps.Upserts && (c.RetryRejected || c.From != nil) {
+		return usageError("sink %q upserts, so it takes each stream in order from where it stands: leave out --from and --retry-rejected. For refused records there is twg refused retry", s.Name)
+	}
+	return nil
 }
 
 // parts starts the plugins: the store must answer before the sink is started.
@@ -198,6 +215,9 @@ func (r recoverResult) progress(sink string) string {
 func (r recoverResult) write(w io.Writer, sink string) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "rebuilt %s of %q in %s\n", groupedCount(r.Rebuilt, "position"), sink, groupedCount(int64(r.Windows), "window"))
+	for _, line := range outcomeLines(r.Tables) {
+		fmt.Fprintln(&b, line)
+	}
 	if r.Rejected > 0 {
 		fmt.Fprintf(&b, "refused by the sink: %s\n", groupedCount(r.Rejected, "position"))
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/twg-io/twg/host/admin/view"
 	"github.com/twg-io/twg/host/recovery"
+	"github.com/twg-io/twg/host/typed"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
 )
@@ -61,11 +62,12 @@ func (r workerRecoverer) standing(ctx context.Context, req recoverRequest) (*sta
 
 func (r workerRecoverer) worker(stop <-chan struct{}) *recovery.Worker {
 	c := r.recovery
+	sink := r.tables.Wrap(r.sink, typed.Use{Path: typed.Rebuild, Room: c.Budget})
 	return recovery.New(recovery.Config{
-		Lane: r.lane, Pipeline: r.pipeline, Owner: r.owner, Raw: r.raw, Store: r.store, Sink: r.sink, DurableFlush: r.caps.FlushesLater(), Limits: r.limits,
-		OwnCoverage: r.caps.OwnCoverage,
-		WindowRows:  c.WindowRows, WindowDuration: c.WindowDuration, LeaseTTL: c.LeaseTTL, Budget: c.Budget, Interval: c.Interval,
-		Attempts: r.attempts, Stop: stop, Logger: r.log,
+		Lane: r.lane, Pipeline: r.pipeline, Owner: r.owner, Raw: r.raw, Store: r.store, Sink: sink, DurableFlush: r.caps.FlushesLater(), Limits: r.limits,
+		OwnCoverage: r.caps.OwnCoverage, InOrder: recovery.InOrder(r.sink, r.caps),
+		WindowRows: c.WindowRows, WindowDuration: c.WindowDuration, LeaseTTL: c.LeaseTTL, Budget: c.Budget, Interval: c.Interval,
+		Attempts: r.tables.Attempts(r.attempts), Stop: stop, Logger: r.log,
 		Alarm: r.alarm,
 	})
 }

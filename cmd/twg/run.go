@@ -17,6 +17,7 @@ import (
 
 type runCmd struct {
 	UntilCaughtUp  bool          `help:"End once everything that the source had at the start is durable and committed."`
+	AcceptRefused  bool          `help:"Go on however many records are refused, whatever max_refused_percent says."`
 	JSON           bool          `help:"Print the summary as JSON."`
 	ConnectTimeout time.Duration `help:"Give up if the source or sink cannot be opened for this long after the start; 0: never." default:"30s"`
 	File           string        `arg:"" help:"Pipeline file; - reads standard input."`
@@ -76,6 +77,10 @@ type pipelineRun struct {
 	err     error
 	// processes are its plugins'.
 	processes []pluginProcess
+	typed     typedSinks
+	drift     *drift
+	// listRefused is the command that lists its refused records.
+	listRefused string
 }
 
 // all runs every pipeline until ctx ends, all have caught up, or one fails,
@@ -139,6 +144,7 @@ func (r *run) runTogether(ctx context.Context, cancel context.CancelFunc) {
 	for i, pr := range r.pipelines {
 		pipelines.Go(func() {
 			defer r.ended(i)
+			defer pr.typed.close()
 			// A topic that is not there keeps nobody else from catching up.
 			if pr.err = pr.pipe.Run(ctx); pr.err != nil && !errors.Is(pr.err, pipeline.ErrTopicsAbsent) {
 				cancel()
@@ -149,6 +155,7 @@ func (r *run) runTogether(ctx context.Context, cancel context.CancelFunc) {
 	for i, pr := range r.pipelines {
 		defer pr.logWaits(ctx, r.log, r.secrets)()
 		others.Go(func() { pr.startup.watchSink(shown, pr.pipe.Status) })
+		others.Go(func() { pr.drift.watch(shown, r.log.With("pipeline", pr.Name)) })
 		if r.lookout != nil {
 			others.Go(func() { r.lookout.watch(shown, i) })
 		}

@@ -85,6 +85,8 @@ func (c *skipCmd) send(ctx context.Context, in *intervention, r *skip.Record) er
 		in.say("%v; nothing was sent", err)
 	case err != nil:
 		return in.about(in.p, fmt.Errorf("send %s again: %w", record, err))
+	case len(in.p.secondaries()) > 0 && len(in.p.Contracts) > 0:
+		in.say("the record is durable, and the next twg run brings it to the secondary sinks, except to a table that upserts and is past it; %s may be deleted", c.Resend)
 	case len(in.p.secondaries()) > 0:
 		in.say("the record is durable, and the next twg run brings it to the secondary sinks; %s may be deleted", c.Resend)
 	default:

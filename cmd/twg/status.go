@@ -13,7 +13,8 @@ type statusCmd struct {
 	JSON bool `help:"Print JSON."`
 }
 
-// Run asks stores only. What the source's own server has committed is not
+// Run asks stores, and a running host about contracts.
+// What the source's own server has committed is not
 // among it: asking would mean to join the source's group, and to take streams
 // from those who run.
 func (c *statusCmd) Run(ctx context.Context, a *app) error {
@@ -39,6 +40,13 @@ func (c *statusCmd) Run(ctx context.Context, a *app) error {
 
 func (c *statusCmd) pipeline(ctx context.Context, f *storeFile, p *checkedPipeline) (pipelineStatus, error) {
 	out := pipelineStatus{Name: p.Name, Gate: p.gate().Name}
+	if err := out.ask(ctx, f, p, streamPattern(c.Stream)); err != nil {
+		return out, err
+	}
+	if p.gate().typed() {
+		out.Note = "its sink is typed, and nothing is rebuilt from it"
+		return out, nil
+	}
 	if !hasStore(p) && len(f.pipelines) > 1 {
 		out.Note = "its sink keeps no store that could be asked"
 		return out, nil
@@ -77,6 +85,7 @@ type pipelineStatus struct {
 	Streams []streamStatus `json:"streams"`
 	Windows []windowStatus `json:"windows"`
 	Backlog backlog        `json:"backlog"`
+	typedStatus
 }
 
 type streamStatus struct {

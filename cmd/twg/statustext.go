@@ -19,6 +19,7 @@ func (f fileStatus) write(w io.Writer) error {
 			b.WriteByte('\n')
 		}
 		p.write(&b)
+		p.typedStatus.write(&b)
 	}
 	b.WriteString("\nThe committed position is the source's own and is not asked for; it is never above the first\nhole of the sink that gates.\n")
 	_, err := io.WriteString(w, b.String())

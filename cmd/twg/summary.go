@@ -3,7 +3,10 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
+
+	"github.com/twg-io/twg/host/admin/view"
 )
 
 // summary is what run --json prints as its last line: programs read it.
@@ -26,8 +29,11 @@ type pipelineSummary struct {
 	Targets []string `json:"targets"`
 	// Secondaries are the sinks that do not gate.
 	Secondaries []laneSummary `json:"secondaries,omitempty"`
-	Error       string        `json:"error,omitempty"`
-	lines       []string      // of the secondaries, for people
+	// Tables and Contracts are there if a sink is typed.
+	Tables      []view.Table    `json:"tables,omitempty"`
+	Contracts   []view.Contract `json:"contracts,omitempty"`
+	Error       string          `json:"error,omitempty"`
+	lines       []string        // of the secondaries and tables, for people
 	recoverOnly bool
 }
 
@@ -42,8 +48,9 @@ func (r *run) summary() summary {
 		one := pipelineSummary{Name: p.Name, Records: status.Records, Bytes: status.Bytes, Alarms: status.Alarms, Targets: r.targets(p.gate()), recoverOnly: p.source == nil}
 		for _, lane := range status.Secondaries {
 			one.Secondaries = append(one.Secondaries, newLaneSummary(lane, r.targetsOf(p, lane.Name)))
-			one.lines = append(one.lines, laneLine(lane))
+			one.lines = append(one.lines, "secondary sink "+laneLine(lane))
 		}
+		one.addTables(p)
 		if p.err != nil {
 			one.Error = r.secrets.Hide(p.err.Error())
 		}
@@ -53,6 +60,15 @@ func (r *run) summary() summary {
 		s.Seconds = s.AllDurableAt.Sub(*s.FirstRecordAt).Seconds()
 	}
 	return s
+}
+
+func (s *pipelineSummary) addTables(p *pipelineRun) {
+	s.Tables, s.Contracts = p.typed.view(), p.drift.view()
+	s.lines = append(s.lines, outcomeLines(s.Tables)...)
+	if totalRefused(s.Tables) > 0 && slices.ContainsFunc(p.sinks, keepsRefused) {
+		s.lines = append(s.lines, "see what was refused: "+p.listRefused)
+	}
+	s.lines = append(s.lines, driftLines(s.Contracts)...)
 }
 
 func (r *run) targets(s checkedSink) []string {
@@ -101,7 +117,7 @@ func (r *run) writeSummary() error {
 			r.writeDelivered(head, p)
 		}
 		for _, line := range p.lines {
-			fmt.Fprintf(r.app.stdout, "%ssecondary sink %s\n", head, line)
+			fmt.Fprintf(r.app.stdout, "%s%s\n", head, line)
 		}
 	}
 	return nil

@@ -27,13 +27,8 @@ func (p *Pipeline) recoverySink(s Secondary) sdk.Sink {
 	return s.Tables.Wrap(s.Recovery, use)
 }
 
-// attempts does not count the one in which a typed sink asks for payloads.
 func (s Secondary) attempts() int {
-	n := orDefault(s.Attempts, DefaultLaneAttempts)
-	if s.Tables != nil {
-		n++
-	}
-	return n
+	return s.Tables.Attempts(orDefault(s.Attempts, DefaultLaneAttempts))
 }
 
 // haltForRefusals halts if that is why a session has ended.

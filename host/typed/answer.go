@@ -123,7 +123,9 @@ func (w *writer) report(complete ...*answer) {
 // count takes note of a span that is durable.
 func (w *writer) count(a *answer) {
 	t := w.tables
-	t.totals.add(a.outcome.Stream, a.runs)
+	if t.totals.add(a.runs); w.use.Path != Retry {
+		t.totals.mention(a.outcome.Stream, a.runs)
+	}
 	if w.use.Path != Gating && w.use.Path != Live {
 		return
 	}

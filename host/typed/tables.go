@@ -24,7 +24,7 @@ type Config struct {
 }
 
 // Tables is what all sessions with one typed sink share. It is safe for concurrent
-// use. A nil *Tables stands for a raw sink in Wrap, Waiting, LongestWait and Close.
+// use. A nil *Tables stands for a raw sink in all methods but Counts and Retry.
 type Tables struct {
 	cfg     Config
 	totals  totals

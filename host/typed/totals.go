@@ -23,7 +23,7 @@ type totals struct {
 	logged  time.Time
 }
 
-func (t *totals) add(s sdk.Stream, runs []run) {
+func (t *totals) add(runs []run) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, r := range runs {
@@ -32,6 +32,12 @@ func (t *totals) add(s sdk.Stream, runs []run) {
 		}
 	}
 	t.refused += loadOf(runs).refused
+}
+
+// mention logs a refusal among runs, unless another was logged lately.
+func (t *totals) mention(s sdk.Stream, runs []run) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
 	if i := slices.IndexFunc(runs, func(r run) bool { return r.Outcome == Refused }); i >= 0 && time.Since(t.logged) >= logEvery {
 		t.logged = time.Now()
 		t.log.Info("some records were refused; twg refused list says why", "so_far", t.refused,

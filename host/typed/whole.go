@@ -55,3 +55,11 @@ func (t *Tables) heed(o sdk.Outcome, wasWhole bool) sdk.Outcome {
 func Routine(o sdk.Outcome) bool {
 	return o.Kind == sdk.Retryable && (strings.HasSuffix(o.Reason, comesWhole) || strings.HasPrefix(o.Reason, waitsForSchema))
 }
+
+// Attempts adds to a sink's attempts the one in which a typed sink asks for payloads.
+func (t *Tables) Attempts(n int) int {
+	if t == nil {
+		return n
+	}
+	return n + 1
+}

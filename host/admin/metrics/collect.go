@@ -111,6 +111,7 @@ func (o out) pipeline(a onePipeline) {
 	for i := range p.Lanes {
 		o.lane(&p.Lanes[i], p.Name)
 	}
+	o.typed(p)
 	if v, ok := furthestBehind(p.Lanes); ok {
 		o.put(furthest, v, p.Name)
 	}

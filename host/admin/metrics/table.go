@@ -175,7 +175,8 @@ var (
 
 // all lists every metric.
 func all() []metric {
-	out := []metric{buildInfo, live, ready, notReady, backpressure, stuckLevel, hangLevel, furthest, sinkLatency, batchBytes, batchRecords, laneLatency, laneBytes, laneRecords}
+	out := []metric{buildInfo, live, ready, notReady, backpressure, stuckLevel, hangLevel, furthest, sinkLatency, batchBytes, batchRecords, laneLatency, laneBytes, laneRecords, typedRecords, refusedRecords}
+	out = append(out, heads(contractRows)...)
 	out = append(out, heads(hostRows)...)
 	out = append(out, heads(pipelineRows)...)
 	out = append(out, heads(gateRows)...)

@@ -60,6 +60,9 @@ type Pipeline struct {
 	Lanes   []Lane   `json:"lanes,omitempty"`
 	Plugins []Plugin `json:"plugins"`
 	Waits   []Wait   `json:"waits,omitempty"`
+	// Tables and Contracts are there if a sink is typed.
+	Tables    []Table    `json:"tables,omitempty"`
+	Contracts []Contract `json:"contracts,omitempty"`
 	// Flow is nil where there is no flow control.
 	Flow *Flow `json:"flow,omitempty"`
 }
