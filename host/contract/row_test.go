@@ -162,6 +162,9 @@ func TestCSV(t *testing.T) {
 		columns=id,name,ok @ 1,a -> !fewer fields
 		columns=id,name @ 1,a,b -> !more fields
 		columns=id,name @ 1,"a -> !never closed
+		columns=I_D @ 1 -> 1 null false null null
+		columns=Report, @ 1,a -> !skip_lines
+		1,a -> !no header
 		columns=id,id @ 1,2 -> !two columns
 		columns=id,name @ , -> filtered`+"\ncolumns=id,name @ 1,\xe9 -> !not UTF-8")
 	s = plain("b int32; from /column_2")

@@ -19,7 +19,8 @@ var ErrBlank = errors.New("the line is blank")
 type CSV struct {
 	// Delimiter is zero for whichever of , ; tab and | the header has most of.
 	Delimiter byte
-	// Expected names replace those of the header that differ only in case.
+	// Expected names replace those of the header that differ only in case and in
+	// what stands between words. A header must have one of them.
 	Expected []string
 
 	header    string
@@ -91,11 +92,24 @@ func (c *CSV) readHeader() error {
 	for _, name := range c.Expected {
 		c.respell(name)
 	}
-	return err
+	return cmp.Or(err, c.checkExpected())
 }
 
+func (c *CSV) checkExpected() error {
+	found := func(name string) bool { return slices.Contains(c.names, name) || strings.HasPrefix(name, "column_") }
+	switch {
+	case c.Expected == nil || slices.ContainsFunc(c.Expected, found):
+		return nil
+	case c.header == "":
+		return errors.New(`the record has no header: take fields by number, as in from = "/column_1"`)
+	}
+	return fmt.Errorf("the header %.60q names no column of the contract: if it is a title, set the source's skip_lines", c.header)
+}
+
+var joinWords = strings.NewReplacer(" ", "", "_", "", "-", "")
+
 func (c *CSV) respell(expected string) {
-	i := slices.IndexFunc(c.names, func(name string) bool { return strings.EqualFold(name, expected) })
+	i := slices.IndexFunc(c.names, func(name string) bool { return strings.EqualFold(joinWords.Replace(name), joinWords.Replace(expected)) })
 	if i >= 0 && !slices.Contains(c.names, expected) && !slices.Contains(c.Expected, c.names[i]) {
 		c.names[i] = expected
 	}
