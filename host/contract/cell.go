@@ -21,10 +21,12 @@ func (b *builder) fillCells(keyOnly bool) *verdict {
 	var first *cell
 	for i := range b.cells {
 		c := &b.cells[i]
-		if s := c.slot; s != nil && s.value.Kind() > value.Null && !s.value.Untyped() && b.placeholder == nil {
-			c.err = c.buffer.Append(s.value)
-		} else {
+		if s := c.slot; s == nil || s.value.Kind() <= value.Null || s.value.Untyped() || b.placeholder != nil {
 			c.err = b.fillCell(c, keyOnly)
+		} else if err := c.buffer.Append(s.value); err != nil || c.err != nil {
+			c.err = err
+		} else {
+			continue
 		}
 		if c.err != nil && b.failCell(i) && (first == nil || errors.Is(c.err, value.ErrPending)) {
 			first = c

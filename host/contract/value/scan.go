@@ -12,10 +12,10 @@ const byteOrderMark = "\xef\xbb\xbf"
 func (t *Tree) JSON(b []byte) error {
 	sc, at := scanner{Tree: t, b: b}, len(t.nodes)
 	s := view(b)
-	i := sc.value(s, len(s)-len(strings.TrimPrefix(s, byteOrderMark)), t.name)
+	i := sc.values(s, len(s)-len(strings.TrimPrefix(s, byteOrderMark)), 0)
 	if i >= 0 {
 		if i, _ = next(s, i); i == len(s) {
-			t.last, t.name = at, ""
+			t.nodes[at].name, t.last, t.name = t.name, at, ""
 			return nil
 		}
 		i = ^i
@@ -58,20 +58,48 @@ func next(s string, i int) (int, byte) {
 	return i, 0
 }
 
-func (sc *scanner) value(s string, i int, name string) int {
+// values reads the members of a list or object up to its closer, or with closer 0 a
+// single value. It is one long loop to save a call for each value.
+func (sc *scanner) values(s string, i int, closer byte) int {
 	t := sc.Tree
-	if t.Full() {
-		return sc.fail(i, ErrTooLarge)
+	for c := byte(0); ; i++ {
+		at, name := len(t.nodes), ""
+		if closer == '}' {
+			if i, _ = next(s, i); at < len(t.guesses) && i+16 <= len(s) && t.guesses[at].matches(sc.b[i:i+16:i+16]) {
+				end := i + t.guesses[at].size
+				name, i = s[i+1:end-2], end
+			} else if name, i = sc.memberName(s, i); i < 0 {
+				return i
+			}
+		}
+		if at >= MaxValues {
+			return sc.fail(i, ErrTooLarge)
+		}
+		t.nodes = append(t.nodes, node{})
+		n := &t.nodes[at]
+		n.name = name
+		switch i, c = next(s, i); {
+		case c == '"':
+			n.kind = String
+			n.text, i = sc.quoted(s, i+1)
+		case c-'0' <= 9 || c == '-':
+			i = scanNumber(n, s, i)
+		default:
+			i = sc.otherValue(n, s, i, c)
+		}
+		if i < 0 || closer == 0 {
+			return i
+		}
+		if i, c = next(s, i); c == closer {
+			return i
+		} else if c != ',' {
+			return ^i
+		}
 	}
-	t.nodes = append(t.nodes, node{})
-	n := &t.nodes[len(t.nodes)-1]
-	n.name = name
-	i, c := next(s, i)
-	switch c {
-	case '"':
-		n.kind = String
-		n.text, i = sc.quoted(s, i+1)
-		return i
+}
+
+func (sc *scanner) otherValue(n *node, s string, i int, first byte) int {
+	switch first {
 	case '{':
 		return sc.container(s, i, Object, '}')
 	case '[':
@@ -82,13 +110,9 @@ func (sc *scanner) value(s string, i int, name string) int {
 	case 'f':
 		n.kind = Bool
 		return literal(s, i, "false")
-	case 'n':
-		n.kind = Null
-		return literal(s, i, "null")
-	case 0:
-		return ^i
 	}
-	return scanNumber(n, s, i)
+	n.kind = Null
+	return literal(s, i, "null")
 }
 
 func literal(s string, i int, word string) int {
@@ -105,7 +129,7 @@ func (sc *scanner) container(s string, start int, kind Kind, closer byte) int {
 	at := len(sc.nodes) - 1
 	i, c := next(s, start+1)
 	if c != closer {
-		if i = sc.members(s, i, closer); i < 0 {
+		if i = sc.values(s, i, closer); i < 0 {
 			return i
 		}
 	}
@@ -113,31 +137,4 @@ func (sc *scanner) container(s string, start int, kind Kind, closer byte) int {
 	n := &sc.nodes[at]
 	n.kind, n.n, n.text = kind, int64(len(sc.nodes)-at), s[start:i+1]
 	return i + 1
-}
-
-// members ends at the closer.
-func (sc *scanner) members(s string, i int, closer byte) int {
-	var name string
-	for c := byte(0); ; i++ {
-		if closer == '}' {
-			if i, c = next(s, i); c != '"' {
-				return ^i
-			}
-			if name, i = sc.quoted(s, i+1); i < 0 {
-				return i
-			}
-			if i, c = next(s, i); c != ':' {
-				return ^i
-			}
-			i++
-		}
-		if i = sc.value(s, i, name); i < 0 {
-			return i
-		}
-		if i, c = next(s, i); c == closer {
-			return i
-		} else if c != ',' {
-			return ^i
-		}
-	}
 }

@@ -46,8 +46,11 @@ func referenceTokens(b []byte) (tokens []string) {
 	return tokens
 }
 
+// tree is shared, so that it guesses names from other inputs.
+var tree Tree
+
 func agree(t *testing.T, b []byte) (accepted bool) {
-	var tree Tree
+	tree.Reset()
 	var got []string
 	err := tree.JSON(b)
 	if err == nil {
@@ -60,6 +63,7 @@ func agree(t *testing.T, b []byte) (accepted bool) {
 }
 
 var seeds = []string{
+	`{"a":1,"eight":2,"sixteen bytes":{"\u0061":3, "é":4},"one more than it":5}`,
 	`["` + strings.Repeat("long and plain ", 7) + `","` + strings.Repeat("x", 41) + `"]`,
 	`{"id":-12.50e+3, "a long name with\ttabs":[true,false,null,{}],"":[ ]}`,
 	`["plain text of some length!#","é😀 and more after it \ud83d\ude00\u0000\\\"",0,-0.1]`,
