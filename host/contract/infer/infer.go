@@ -78,7 +78,7 @@ func (r *Result) addColumn(f *field, schema value.Value) {
 	for _, step := range f.path {
 		schema = declaration(schema, step)
 	}
-	seen := present(f.values)
+	seen := trimmed(present(f.values))
 	nullable := len(seen) < len(f.values) || declaredOptional(schema)
 	if r.Contract.Envelope != "" {
 		seen = slices.DeleteFunc(seen, isUnchanged)

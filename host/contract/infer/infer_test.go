@@ -57,6 +57,10 @@ var guesses = []struct{ header, records, want, remark string }{
 	{"n,ok,x", "1,true,\n2,false,1.5", "n int64; ok bool; x float64 null", ""},
 	{"n", "1\n2\nN/A", "n string", `"N/A" is not a plain number`},
 	{"n", "1.234\n12", "n float64", "groups thousands"},
+	{"n,m", "1, 2 \n2,\"\"", "n int64; m int64 null", ""},
+	{"n", "1.5\nNaN", "n float64", "NaN or infinity"},
+	{"user_id", "1.0\n1.0", "user_id int64", "always whole"},
+	{"day", "45293", "day int64", "May be a date"},
 	{"day", "01/02/2024", "day string", "Day and month are not guessed"},
 	{"", `{"n":9007199254740993}`, "n int64", "beyond 2^53"},
 	{"", `{"n":18446744073709551615}`, "n decimal(38,0)", "too large for int64"},
@@ -101,7 +105,7 @@ var (
 	names = rapid.OneOf(rapid.StringN(0, 6, -1), rapid.StringMatching(`[$%{}\\"/~a\n]{1,5}`),
 		rapid.SampledFrom([]string{"id", "ID", "price", "ts", "zip", "other", "_twg_x", "0", "e\u0301", "\x1b[2J", strings.Repeat("long", 30)}))
 	numbers = []string{`-?[1-9]\d{0,2}`, `-?[1-9]\d{15,20}`, `1\d{9}(\.\d{1,10})?`, `1\d{12}`, `-?(0|[1-9]\d{0,22})(\.\d{1,22})?(e-?\d{1,3})?`, `\d\.\d\d`, `true|false`}
-	texts   = []string{`.{0,5}`, `0?\d{4}`, `\d{4}-[01]\d-[0-3]\d`, `[12]\d{3}-01-01[T ]1\d:00:[056]0(\.\d{1,10})?(Z|\+02:00)?`, `[012]\d:00:00(\.\d{7})?`, `[0-9a-f]{8}(-0000){4}0{8}`}
+	texts   = []string{`.{0,5}`, `0?\d{4}`, ` ?(\d|NaN)? ?`, ` ?(2024-01-01)?`, `\d{4}-[01]\d-[0-3]\d`, `[12]\d{3}-01-01[T ]1\d:00:[056]0(\.\d{1,10})?(Z|\+02:00)?`, `[012]\d:00:00(\.\d{7})?`, `[0-9a-f]{8}(-0000){4}0{8}`}
 )
 
 // shape draws a generator of values that resemble each other, as those of a field do.

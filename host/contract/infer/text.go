@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/twg-io/twg/host/contract/value"
 	"github.com/twg-io/twg/sdk"
@@ -25,8 +26,24 @@ var (
 	likeDigits    = like(`^\d+$`)
 	likePadded    = like(`^0\d+$`)
 	likeAnyDate   = like(`^\s*(\d{1,4}[-./]\d{1,2}[-./]\d{2,4}([ T,].*)?|(\d{1,2}[ -])?[A-Za-z]{3,9}[ -](\d{1,2}, )?\d{4})$`)
-	likeAnyNumber = like(`^[\s\pZ(+−\p{Sc}-]*[.,]?\d[\d.,'’\pZ]*[\s\pZ)%\p{Sc}-]*$`)
+	likeAnyNumber = like(`^[\s\pZ(+−\p{Sc}-]*[.,]?\p{Nd}[\p{Nd}.．,'’\pZ]*([\s\pZ)%\p{Sc}-]*| \pL{1,3})$`)
 )
+
+// trimmed is CSV as columns other than text read it: without spaces around a
+// field, and without blank ones.
+func trimmed(values []value.Value) (out []value.Value) {
+	for _, v := range values {
+		switch text := strings.TrimSpace(v.Text()); {
+		case !v.Untyped() || text != "" && text == v.Text():
+			out = append(out, v)
+		case text != "":
+			var t value.Tree
+			t.Plain([]byte(text))
+			out = append(out, t.Root())
+		}
+	}
+	return out
+}
 
 func proposeForText(name string, values []value.Value) []choice {
 	return append(spelledTypes(name, values), plain(sdk.TypeString, whyText(name, values)))
@@ -36,6 +53,8 @@ func spelledTypes(name string, values []value.Value) []choice {
 	switch untyped := all(values, value.Value.Untyped); {
 	case all(values, isNumber) && !codeName.MatchString(name) && (untyped || moneyName.MatchString(name)):
 		return proposeForNumbers(name, values)
+	case untyped && floatsWithNaN(values):
+		return []choice{withNaN}
 	case untyped && all(values, likeBool):
 		return []choice{plain(sdk.TypeBool, "")}
 	case all(values, likeUUID):
@@ -68,7 +87,7 @@ func whyText(name string, values []value.Value) string {
 		return `Only some have a zone. Write type = "timestamp", and that of the others as zone.`
 	case mostly(likeAnyDate):
 		return fmt.Sprintf("Text, because not all are valid ISO 8601 dates of one form, such as %.40q. Day and month are not guessed.", oddOne(values, likeISO))
-	case mostly(likeAnyNumber) && !mostly(likeAddress) && !keyName.MatchString(name):
+	case mostly(isNumber) && values[0].Untyped() || mostly(likeAnyNumber) && !mostly(likeAddress) && !keyName.MatchString(name):
 		return fmt.Sprintf("Text, because %.40q is not a plain number like -1234.5.", oddOne(values, isNumber))
 	}
 	return ""

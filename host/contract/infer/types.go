@@ -46,6 +46,8 @@ func propose(name string, values []value.Value) []choice {
 		return proposeForText(name, values)
 	case all(values, isNumber):
 		return proposeForNumbers(name, values)
+	case floatsWithNaN(values):
+		return []choice{withNaN}
 	case len(kinds) > 1:
 		return nil
 	case kinds[0] == value.List:

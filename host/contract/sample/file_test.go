@@ -50,6 +50,7 @@ func TestFiles(t *testing.T) {
 		"Windows-1252":       {text: "a,b\n1,\xe9\n", want: "line 2 a,b=1,é||The file is not UTF-8"},
 		"carriage returns":   {text: "a,b\r1,2\r", want: "line 2 a,b=1,2||Lines end"},
 		"workbook":           {text: "PK\x03\x04", want: "error: this is a workbook"},
+		"fenced":             {text: "```json\n{}\n```", want: "error: the text is wrapped"},
 		"prose":              {text: "one\ntwo\n", want: "error: this looks like neither"},
 		"empty":              {text: "\n", want: "error: there are no records"},
 	} {

@@ -59,7 +59,10 @@ func checkText(text []byte) error {
 	if what, ok := binaryFormats[string(text[:min(len(text), 4)])]; ok {
 		return fmt.Errorf("this is %s; save its records as CSV or JSON", what)
 	}
-	if bytes.IndexByte(text[:min(len(text), 64)], 0) >= 0 {
+	if bytes.HasPrefix(text, []byte("```")) {
+		return errors.New("the text is wrapped in a Markdown fence; delete the lines with ```")
+	}
+	if bytes.IndexByte(text[:min(len(text), 16)], 0) >= 0 {
 		return errors.New("this is not text, or UTF-16 without a byte order mark; save it as UTF-8")
 	}
 	return nil
