@@ -117,7 +117,7 @@ func planMemory(p *checkedPipeline) memoryPlan {
 		m.RecoveryBytes = int64(len(secondaries)) * (max(p.Recovery.Budget, frame) + frame)
 		m.ReadAheadBytes = plugins.ReadAhead(len(secondaries))
 	}
-	m.Processes = processes(p)
+	m.Processes = len(pluginProcesses(p))
 	m.ProcessBytes = int64(m.Processes) * processBytes
 	m.HostBytes = m.BudgetBytes + m.FrameBytes + m.LanesBytes + m.RecoveryBytes + m.ReadAheadBytes + m.TypedBytes + m.ProcessBytes + m.ConstantBytes
 	m.addPlugins(p)
@@ -127,20 +127,6 @@ func planMemory(p *checkedPipeline) memoryPlan {
 // largestFrame is that of the largest record, or of many that fill one.
 func largestFrame(p *checkedPipeline) int64 {
 	return max(int64(sdk.DefaultLimits.FrameBytes), p.MaxRecordBytes) + frameOverhead
-}
-
-// processes counts the plugins that a host runs for a pipeline: a secondary has
-// one for its lane and one for recovery.
-func processes(p *checkedPipeline) int {
-	each := 2
-	if p.Role != config.RoleBoth {
-		each = 1
-	}
-	n := 1 + each*len(p.secondaries())
-	if p.Role != config.RoleRecovery {
-		n++
-	}
-	return n
 }
 
 // text is the host's sum for people.

@@ -46,7 +46,8 @@ func (m *memoryPlan) addPlugins(p *checkedPipeline) {
 	}
 }
 
-// pluginProcesses are as many as processes counts.
+// pluginProcesses are those that a host runs for a pipeline. A secondary has one
+// for recovery and, unless it upserts, one for its lane.
 func pluginProcesses(p *checkedPipeline) []processMemory {
 	var out []processMemory
 	if p.source != nil && p.Role != config.RoleRecovery {
@@ -63,10 +64,11 @@ func pluginProcesses(p *checkedPipeline) []processMemory {
 	out = append(out, processOf(p, p.gate().plugin, inWork, replays).named(p.gate().Name, ""))
 	for _, s := range secondaries {
 		live, rebuilds := processOf(p, s.plugin, s.Buffer, 0), processOf(p, s.plugin, p.Recovery.Budget, 0)
-		switch p.Role {
-		case config.RoleIngest:
+		switch {
+		case p.Role == config.RoleIngest && s.upserts():
+		case p.Role == config.RoleIngest:
 			out = append(out, live.named(s.Name, ""))
-		case config.RoleRecovery:
+		case p.Role == config.RoleRecovery || s.upserts():
 			out = append(out, rebuilds.named(s.Name, "recovery"))
 		default:
 			out = append(out, live.named(s.Name, "live"), rebuilds.named(s.Name, "recovery"))

@@ -35,6 +35,9 @@ func (p pipelinePlan) writeSinks(b *strings.Builder, file string) {
 	fmt.Fprintf(b, "Pipeline %q (%s) %s\n", p.Name, file, job)
 	p.Sink.writeLine(b, gate)
 	for _, s := range p.Secondaries {
+		if s.Mode != "" && len(p.Secondaries) > 1 { // no room for two lines each
+			s.Plugin, s.tableLine = s.Plugin+" ("+s.Mode+")", ""
+		}
 		s.writeLine(b, "follows")
 	}
 	if p.Source != nil {

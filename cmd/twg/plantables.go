@@ -95,11 +95,8 @@ func keptRefused(p *checkedPipeline, s checkedSink) string {
 const conversionBytes = 32 << 20
 
 func typedBytes(p *checkedPipeline) (n int64) {
-	for _, s := range p.sinks {
-		if s.typed() {
-			n += conversionBytes
-		}
-		if s.typed() && !s.Gates() && !s.upserts() && p.Role == config.RoleBoth {
+	for _, process := range pluginProcesses(p) {
+		if slices.ContainsFunc(p.sinks, func(s checkedSink) bool { return s.Name == process.Name && s.typed() }) {
 			n += conversionBytes
 		}
 	}

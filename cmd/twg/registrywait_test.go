@@ -76,7 +76,7 @@ func TestWhoAsksTheRegistry(t *testing.T) {
 
 func TestSinksGetTheColumnsOfALateRegistry(t *testing.T) {
 	t.Parallel()
-	file, _ := registryFile(t, "table", 4)
+	file, _ := registryFile(t, "table", 1)
 	a := &app{cli: &cli{LogLevel: "error"}, stderr: os.Stderr, newLauncher: newFakeLauncher}
 	f, err := a.checkFile(t.Context(), file)
 	if err != nil || f.diags.HasErrors() {

@@ -24,6 +24,10 @@ var registryAttributes = []attribute[*spec.Registry]{
 // passwordName is, like tokenName, an attribute whose text no diagnostic shows.
 const passwordName = "password"
 
+// standInURL lets contracts be checked whose registry has mistakes or lacks its
+// secrets. Such a file is never run.
+const standInURL = "https://registry.invalid"
+
 func setRegistryURL(r *spec.Registry, v cty.Value) error {
 	r.URL = v.AsString()
 	u, err := url.Parse(r.URL)
@@ -42,8 +46,8 @@ func (d *decoder) addRegistry(c *Config, b *hclsyntax.Block) {
 	d.doc.secrets.add(r.Password)
 	d.doc.secrets.add(r.Token)
 	d.doc.secrets.learnText(r.URL, false, true)
-	if !at.doubtful {
-		d.checkLogin(at)
+	if at.doubtful || !d.checkLogin(at) {
+		*r = spec.Registry{Name: r.Name, URL: standInURL}
 	}
 	if c.Registries[r.Name] != nil {
 		d.problem(at.def, "Registry name used twice", fmt.Sprintf("There is a registry %q above. Give each its own name.", r.Name))
@@ -52,7 +56,8 @@ func (d *decoder) addRegistry(c *Config, b *hclsyntax.Block) {
 	c.Registries[r.Name] = r
 }
 
-func (d *decoder) checkLogin(b block) {
+func (d *decoder) checkLogin(b block) (ok bool) {
+	before := len(d.diags)
 	for _, pair := range [][2]string{{"username", passwordName}, {passwordName, "username"}, {"cert_file", "key_file"}, {"key_file", "cert_file"}} {
 		if b.has(pair[0]) && !b.has(pair[1]) {
 			d.problem(b.at(pair[0]), "Missing attribute", fmt.Sprintf("%s needs %s beside it.", pair[0], pair[1]))
@@ -61,4 +66,5 @@ func (d *decoder) checkLogin(b block) {
 	if b.has(tokenName) && b.has("username") {
 		d.problem(b.at(tokenName), "Two ways to log in", "Set either token, or username and password.")
 	}
+	return len(d.diags) == before
 }
