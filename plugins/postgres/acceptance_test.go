@@ -24,6 +24,9 @@ func TestAcceptance(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { server.Close() })
+	for _, mode := range []string{"append", "upsert"} {
+		t.Run("mode="+mode, func(t *testing.T) { acceptTyped(t, server, mode) })
+	}
 	for _, connections := range []int{1, 3} {
 		t.Run(fmt.Sprintf("connections=%d", connections), func(t *testing.T) {
 			s := &suite{server: server, connections: connections}

@@ -17,9 +17,10 @@ import (
 
 // bench launches a plugin's program and ends what it launched.
 type bench struct {
-	t      testing.TB
-	file   plugins.File
-	launch []*plugins.Process
+	t         testing.TB
+	file      plugins.File
+	launch    []*plugins.Process
+	contracts []sdk.Contract
 }
 
 func newBench(t testing.TB, binary string) *bench {
@@ -45,17 +46,17 @@ func (b *bench) start(ping time.Duration) *plugins.Process {
 // configured launches a process and gives it settings that it must accept.
 func (b *bench) configured(settings string, ping time.Duration) (*plugins.Process, sdk.Capabilities) {
 	p := b.start(ping)
-	caps, diags := configure(p, settings)
+	caps, diags := configure(p, settings, b.contracts...)
 	if diags.HasErrors() {
 		failf("configure: the settings are refused: %+v", diags)
 	}
 	return p, caps
 }
 
-func configure(p *plugins.Process, settings string) (sdk.Capabilities, sdk.Diagnostics) {
+func configure(p *plugins.Process, settings string, contracts ...sdk.Contract) (sdk.Capabilities, sdk.Diagnostics) {
 	ctx, cancel := soon()
 	defer cancel()
-	caps, diags, err := p.Configure(ctx, sdk.NewSettings([]byte(settings)))
+	caps, diags, err := p.Configure(ctx, sdk.NewSettings([]byte(settings)).WithContracts(contracts))
 	must(err, "configure")
 	return caps, diags
 }
