@@ -65,7 +65,7 @@ func (r workerRecoverer) worker(stop <-chan struct{}) *recovery.Worker {
 	sink := r.tables.Wrap(r.sink, typed.Use{Path: typed.Rebuild, Room: c.Budget})
 	return recovery.New(recovery.Config{
 		Lane: r.lane, Pipeline: r.pipeline, Owner: r.owner, Raw: r.raw, Store: r.store, Sink: sink, DurableFlush: r.caps.FlushesLater(), Limits: r.limits,
-		OwnCoverage: r.caps.OwnCoverage, InOrder: recovery.InOrder(r.sink, r.caps),
+		OwnCoverage: r.caps.OwnCoverage, InOrder: recovery.InOrder(r.sink, r.caps), Blocked: r.tables.Blocked,
 		WindowRows: c.WindowRows, WindowDuration: c.WindowDuration, LeaseTTL: c.LeaseTTL, Budget: c.Budget, Interval: c.Interval,
 		Attempts: r.tables.Attempts(r.attempts), Stop: stop, Logger: r.log,
 		Alarm: r.alarm,
@@ -147,13 +147,25 @@ func (j *recovering) run(ctx context.Context) error {
 		select {
 		case <-j.stop:
 			return nil
-		case <-time.After(min(j.recovery.Interval, j.recovery.LeaseTTL/3)):
+		case <-time.After(j.pause(n)):
 		}
 	}
 }
 
+// pause is how long to rest after so many windows. A sink that upserts gets only one
+// of each stream in a round.
+func (j *recovering) pause(windows int) time.Duration {
+	if windows > 0 && j.caps.Upserts {
+		return 0
+	}
+	return min(j.recovery.Interval, j.recovery.LeaseTTL/3)
+}
+
 func (j *recovering) waits(now time.Time) []wait {
 	w := j.worker.Waiting()
+	if f := j.tables.LongestWait(); f != nil {
+		w = recovery.Wait{Reason: fmt.Sprintf("%s is %v", f.Stream, f), Since: f.Since}
+	}
 	return worthShowing([]wait{{Wait: view.Wait{Part: "recovery " + j.lane, Reason: w.Reason, Since: w.Since, Until: w.Until}}}, j.secrets, now)
 }
 

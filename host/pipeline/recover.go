@@ -34,7 +34,7 @@ func (p *Pipeline) newWorkers() {
 		p.workerNames = append(p.workerNames, s.Name)
 		p.workers = append(p.workers, recovery.New(recovery.Config{
 			Lane: s.Name, Pipeline: p.cfg.Name, Owner: p.cfg.Owner, Raw: raw, Store: store, Sink: p.recoverySink(s), DurableFlush: s.Caps.FlushesLater(), Limits: p.cfg.Limits,
-			OwnCoverage: s.Caps.OwnCoverage, Check: check, InOrder: recovery.InOrder(s.Recovery, s.Caps),
+			OwnCoverage: s.Caps.OwnCoverage, Check: check, InOrder: recovery.InOrder(s.Recovery, s.Caps), Blocked: s.Tables.Blocked,
 			WindowRows: orDefault(c.WindowRows, DefaultWindowRows), WindowDuration: orDefault(c.WindowDuration, DefaultWindowDuration),
 			LeaseTTL: orDefault(c.LeaseTTL, DefaultLeaseTTL), Budget: orDefault(c.Budget, DefaultRecoveryBudget),
 			Interval: orDefault(c.Interval, DefaultInterval), Attempts: s.attempts(),

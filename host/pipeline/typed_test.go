@@ -107,6 +107,34 @@ func TestTypedStreamWaitsForItsSchemaAlone(t *testing.T) {
 	}
 }
 
+// So many streams are in trouble that some lease has always just ended.
+func TestTypedUpsertsGoOnBesideManyStreamsInTrouble(t *testing.T) {
+	for trouble, delay := range map[string]time.Duration{"no schema": 2 * time.Second, "turned down": 10 * time.Second} {
+		t.Run(trouble, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				topic, table := newTopic(16, 3), newFakeTable(true)
+				table.script = func(w *fakeWriter, b *sdk.Batch) bool {
+					if b.Spans[0].Stream == part(0) {
+						return table.write(w, b)
+					}
+					w.ses.Report(sdk.AllOutcome(w.ses.ID, b, sdk.Retryable, "locked"))
+					return true
+				}
+				contracts := typedtest.Contracts{Unknown: func(s sdk.Stream) bool { return trouble == "no schema" && s != part(0) }}
+				c := behindRaw(topic, newFakeRaw(), table, table.tables(t, contracts, 100), RoleBoth)
+				c.Secondaries[0].Attempts = DefaultLaneAttempts
+				launch(t, c)
+				time.Sleep(time.Minute)
+				for end := int64(4); end < 8; end++ {
+					topic.keep(part(0), 0, end)
+					time.Sleep(delay)
+					table.want(t, part(0), 0, end)
+				}
+			})
+		})
+	}
+}
+
 func TestTypedUpsertsFollowRawWithinTwoSeconds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		topic, table := newTopic(1, 0), newFakeTable(true)

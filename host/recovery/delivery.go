@@ -256,7 +256,7 @@ func (d *delivery) settle(ctx context.Context) (left int, err error) {
 			return 0, err
 		}
 		again := d.ses.takeRefused()
-		if len(again) == 0 || attempt >= d.r.cfg.Attempts {
+		if len(again) == 0 || attempt >= d.r.cfg.Attempts || d.r.blocked(d.w.Stream) {
 			return len(again), nil
 		}
 		if !pause(ctx, backoff(attempt)) {

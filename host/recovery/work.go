@@ -32,6 +32,9 @@ const near = 1024
 
 // work rebuilds a window under its lease.
 func (r *Worker) work(ctx context.Context, w *sdk.RecoveryWindow) error {
+	if r.blocked(w.Stream) {
+		return nil
+	}
 	life, cancel := context.WithCancelCause(ctx)
 	renewed := make(chan struct{})
 	go func() {
@@ -55,6 +58,8 @@ func (r *Worker) work(ctx context.Context, w *sdk.RecoveryWindow) error {
 	}
 	return nil
 }
+
+func (r *Worker) blocked(s sdk.Stream) bool { return r.cfg.Blocked != nil && r.cfg.Blocked(s) }
 
 // renew keeps the lease until ctx ends, and ends the work once it is lost.
 func (r *Worker) renew(ctx context.Context, w *sdk.RecoveryWindow, lost context.CancelCauseFunc) {

@@ -35,6 +35,9 @@ type Config struct {
 	OwnCoverage bool
 	// InOrder is set for a sink that takes each stream in order: see follow.go.
 	InOrder sdk.Inventory
+	// Blocked, if set, reports that a stream cannot be written now. Its windows are
+	// not even read until their leases are over.
+	Blocked func(sdk.Stream) bool
 	// Check, if set, compares what the store believes of the sink with what the
 	// sink says (see Checker). It is called before anything else, again
 	// where work has failed, and every CheckEvery.
@@ -226,6 +229,11 @@ func (r *Worker) Once(ctx context.Context, streams []sdk.Stream, o Options) (win
 		r.claimed[w.ID] = w.Fence
 		r.waitFor("", time.Time{})
 		err = r.work(ctx, w)
+		if err == nil && r.cfg.InOrder != nil && w.Fence > 1 {
+			// New windows are claimed first, so none is left: plan again, or streams
+			// in trouble would take turns for ever.
+			return windows + 1, errors.Join(failed, unknown)
+		}
 		if err == nil {
 			windows, row = windows+1, 0
 			continue

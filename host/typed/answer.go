@@ -1,8 +1,6 @@
 package typed
 
 import (
-	"slices"
-
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -59,7 +57,8 @@ func (s *sent) take(o sdk.Outcome) (piece, bool) {
 	}
 	for i, p := range s.pieces {
 		if p.From == o.From && p.Next == o.Next && p.Run == o.Run && p.Stream == o.Stream {
-			s.pieces = slices.Delete(s.pieces, i, i+1)
+			s.pieces[i] = s.pieces[0]
+			s.pieces = s.pieces[1:]
 			return p, true
 		}
 	}

@@ -56,6 +56,9 @@ func (t *Tables) Waiting(s sdk.Stream) *Fetch {
 	return nil
 }
 
+// Blocked reports whether a stream is Waiting.
+func (t *Tables) Blocked(s sdk.Stream) bool { return t.Waiting(s) != nil }
+
 // LongestWait returns the oldest fetch that is under way, or nil.
 func (t *Tables) LongestWait() *Fetch {
 	if t == nil {
