@@ -8,10 +8,12 @@ import (
 	"time"
 
 	"github.com/twg-io/twg/plugins/parquet/disk"
+	"github.com/twg-io/twg/plugins/parquet/linklog"
 	"github.com/twg-io/twg/plugins/parquet/repair"
 )
 
 type lakeCmd struct {
+	Merge  lakeMergeCmd  `cmd:"" help:"Merge small files into large ones."`
 	Repair lakeRepairCmd `cmd:"" help:"Make the files of an earlier twg readable for Spark and every other reader."`
 }
 
@@ -27,10 +29,12 @@ func (c *lakeRepairCmd) Run(ctx context.Context, a *app) error {
 		return usageError("%w; name the dir of a parquet sink", err)
 	}
 	defer dir.Close()
-	report, err := repair.Run(ctx, dir, repair.Options{DryRun: c.DryRun, Progress: repairProgress(a.stderr)})
+	report, err := repair.Run(ctx, dir, repair.Options{DryRun: c.DryRun, Progress: fileProgress(a.stderr)})
 	switch {
 	case errors.Is(err, repair.ErrNoLog):
 		return usageError("repair %s: %w", c.Dir, err)
+	case errors.Is(err, linklog.ErrForeign):
+		return usageError("repair %s: it holds typed tables, which need no repair", c.Dir)
 	case ctx.Err() != nil:
 		return errInterrupted
 	case err != nil:
@@ -64,8 +68,8 @@ func leftUnrepaired(r repair.Report) (err error) {
 	return err
 }
 
-// repairProgress prints a line every few seconds.
-func repairProgress(w io.Writer) func(done, total int) {
+// fileProgress prints a line every few seconds.
+func fileProgress(w io.Writer) func(done, total int) {
 	last := time.Now()
 	return func(done, total int) {
 		if time.Since(last) >= 5*time.Second {

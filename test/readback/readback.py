@@ -2,6 +2,8 @@
 compares every row with what was sent.
 
 Usage: readback.py expected.json reader,reader=directory...
+
+The reader "typed" stands for all those of typed.py.
 """
 
 import functools
@@ -9,6 +11,7 @@ import glob
 import json
 import os
 import sys
+import time
 import uuid
 
 import duckdb
@@ -17,6 +20,8 @@ import polars
 import pyarrow as pa
 import pyarrow.dataset
 import pyarrow.parquet
+
+import typed
 
 ID = "_twg_record_id"
 COLUMNS = [ID, "cluster", "topic", "incarnation", "partition", "position",
@@ -74,10 +79,11 @@ def by_fastparquet(directory):
 
 @functools.cache
 def spark():
-    """These settings only make the start quick and keep it on this machine."""
+    """But for nanosAsLong, these settings only make the start quick and keep it on this machine."""
     os.environ["SPARK_LOCAL_IP"] = "127.0.0.1"
     from pyspark.sql import SparkSession
     return SparkSession.builder.master("local[1]").config(map={
+        "spark.sql.legacy.parquet.nanosAsLong": "true",
         "spark.ui.enabled": "false",
         "spark.ui.showConsoleProgress": "false",
         "spark.driver.extraJavaOptions": "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC",
@@ -108,6 +114,8 @@ def order(row):
 
 
 def compare(reader, directory, expected):
+    if reader == "typed":
+        return typed.compare(directory, spark())
     rows, count = globals()["by_" + reader](directory)
     assert len(rows) == len(expected), f"{len(rows)} rows, not {len(expected)}"
     assert list(rows[0]) == COLUMNS, list(rows[0])
@@ -121,6 +129,8 @@ def compare(reader, directory, expected):
 
 
 def main():
+    os.environ["TZ"] = "UTC"  # Spark hands out instants in local time
+    time.tzset()
     with open(sys.argv[1]) as f:
         expected = sorted(json.load(f), key=order)
     failed = False

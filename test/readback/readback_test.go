@@ -36,8 +36,12 @@ func TestOtherReadersAgree(t *testing.T) {
 	upgraded(t, release(t), mixed, 375).deliver(half, all, 800)
 	must(t, os.CopyFS(repaired, os.DirFS(mixed)))
 	repairSays(t, "repaired", repaired)
+	merged, typed := filepath.Join(root, "merged"), filepath.Join(root, "typed")
+	mergeOld(t, mixed, merged)
+	writeTyped(t, typed)
 
-	out, err := exec.Command(environment(t), "readback.py", expected, everyReader+fresh, tolerantReaders+mixed, everyReader+repaired).CombinedOutput()
+	out, err := exec.Command(environment(t), "-B", "readback.py", expected, "typed="+typed,
+		"duckdb,file,polars,fastparquet="+merged, everyReader+fresh, tolerantReaders+mixed, everyReader+repaired).CombinedOutput()
 	t.Logf("%s", out)
 	must(t, err)
 }
@@ -48,6 +52,10 @@ func writeNew(t *testing.T, dir string) {
 	for i, compression := range []string{"zstd", "snappy", "none"} {
 		w = startWriter(t, bin, dir, compression)
 		w.deliver(i*all/3, (i+1)*all/3, 400)
+		if i == 0 {
+			mergeSays(t, "into 1", dir)
+			w.deliver(all/3, all/3+1, 1)
+		}
 	}
 	w.beginFile()
 	must(t, w.recordLane(0, 10))

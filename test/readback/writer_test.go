@@ -28,11 +28,16 @@ type writer struct {
 
 func startWriter(t *testing.T, bin, dir, compression string) *writer {
 	t.Helper()
+	return startWith(t, bin, fmt.Sprintf(`{"dir":%q,"compression":%q,"row_group_rows":700,"max_file_age":"1h"}`, dir, compression))
+}
+
+func startWith(t *testing.T, bin, settings string, contracts ...sdk.Contract) *writer {
+	t.Helper()
 	w := &writer{t: t, receipts: make(chan sdk.Receipt, 16), log: filepath.Join(t.TempDir(), "log")}
-	sink := w.launch(bin, fmt.Sprintf(`{"dir":%q,"compression":%q,"row_group_rows":700,"max_file_age":"1h"}`, dir, compression))
-	w.store = sink.(sdk.RecoveryStore)
+	sink := w.launch(bin, sdk.NewSettings([]byte(settings)).WithContracts(contracts))
+	w.store, _ = sink.(sdk.RecoveryStore)
 	var err error
-	w.epochs, err = w.store.Acquire(t.Context(), "readback", streams)
+	w.epochs, err = sink.(sdk.OffsetStore).Acquire(t.Context(), "readback", streams)
 	must(t, err)
 	w.session, err = sink.Open(t.Context(), sdk.Session{ID: 1, Limits: sdk.DefaultLimits,
 		Report: func(r sdk.Receipt) { w.receipts <- r }, Fail: func(error) { w.receipts <- sdk.Receipt{} }})
@@ -40,11 +45,11 @@ func startWriter(t *testing.T, bin, dir, compression string) *writer {
 	return w
 }
 
-func (w *writer) launch(bin, settings string) sdk.Sink {
+func (w *writer) launch(bin string, settings sdk.Settings) sdk.Sink {
 	log, err := os.Create(w.log)
 	must(w.t, err)
 	p, caps, diags, err := plugins.LaunchConfigured(context.Background(), plugins.File{Name: "parquet", Path: filepath.Join(bin, "twg-plugin-parquet")},
-		plugins.Options{Logger: slog.New(slog.NewTextHandler(log, nil))}, sdk.NewSettings([]byte(settings)))
+		plugins.Options{Logger: slog.New(slog.NewTextHandler(log, nil))}, settings)
 	if err != nil || diags.HasErrors() {
 		w.t.Fatal(err, diags)
 	}
@@ -60,11 +65,16 @@ func (w *writer) deliver(from, to, perFile int) {
 		for _, e := range w.epochs {
 			w.send(e, records[e.Stream][from:min(from+perFile, to)])
 		}
-		must(w.t, w.session.(sdk.Flusher).Flush(w.t.Context(), w.seq))
-		for range w.epochs {
-			if r := <-w.receipts; len(r.Outcomes) != 1 || r.Outcomes[0].Kind != sdk.Durable {
-				w.t.Fatalf("receipt %+v\n%s", r, w.said())
-			}
+		w.seal(len(w.epochs))
+	}
+}
+
+func (w *writer) seal(batches int) {
+	w.t.Helper()
+	must(w.t, w.session.(sdk.Flusher).Flush(w.t.Context(), w.seq))
+	for range batches {
+		if r := <-w.receipts; len(r.Outcomes) != 1 || r.Outcomes[0].Kind != sdk.Durable {
+			w.t.Fatalf("receipt %+v\n%s", r, w.said())
 		}
 	}
 }

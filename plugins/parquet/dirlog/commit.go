@@ -69,13 +69,18 @@ var errRefused = errors.New("refused")
 // claims hold and no part of its spans is held by another commit, or pruned. It is durable when
 // Commit returns nil, nil. The caller discards t in every case.
 func (l *Log) Commit(ctx context.Context, t *Temp, f *footer.Footer, claims []Claim) (*Rollback, error) {
-	var rb *Rollback
 	t.Kept = true
+	return l.CommitBuilt(ctx, f, claims, func() (*Temp, *footer.Footer, error) { return t, f, nil })
+}
+
+// CommitBuilt is Commit of a file that is built anew for each number that is tried.
+func (l *Log) CommitBuilt(ctx context.Context, f *footer.Footer, claims []Claim, build linklog.Build[*footer.Footer]) (*Rollback, error) {
+	var rb *Rollback
 	err := l.log.Append(ctx, func() (*Temp, *footer.Footer, error) {
 		if rb = l.refusal(f, claims); rb != nil {
 			return nil, nil, errRefused
 		}
-		return t, f, nil
+		return build()
 	})
 	if rb != nil {
 		return rb, nil

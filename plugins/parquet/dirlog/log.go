@@ -2,12 +2,14 @@ package dirlog
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"sync"
 
 	"github.com/twg-io/twg/plugins/parquet/disk"
 	"github.com/twg-io/twg/plugins/parquet/footer"
 	"github.com/twg-io/twg/plugins/parquet/linklog"
+	"github.com/twg-io/twg/plugins/parquet/parts"
 	"github.com/twg-io/twg/plugins/parquet/rawfile"
 )
 
@@ -16,7 +18,8 @@ type Log struct {
 	log *linklog.Log[*footer.Footer]
 	dir disk.Dir
 	*known
-	files *files
+	files    *parts.Index
+	listedAt uint64 // the newest checkpoint when files were listed
 }
 
 // known is what the commits that were read add up to. state is held only for
@@ -40,12 +43,33 @@ func FileName(n uint64) string { return linklog.Name(n, suffix) }
 // Open reads the log in dir, removes what dead writers left, and makes what
 // it has read durable. It takes dir over; Close closes it.
 func Open(ctx context.Context, dir disk.Dir) (*Log, error) {
+	return OpenAs(ctx, dir, func(c Codec) Codec { return c })
+}
+
+// Codec reads, writes and adds up commits.
+type Codec = linklog.Codec[*footer.Footer]
+
+// OpenAs is Open for a log whose commits say more: extend wraps the raw codec.
+func OpenAs(ctx context.Context, dir disk.Dir, extend func(Codec) Codec) (*Log, error) {
 	k := &known{st: newState()}
-	l, err := linklog.Open(ctx, dir, codec{k})
+	l, err := linklog.Open(ctx, dir, extend(codec{k}))
 	if err != nil {
 		return nil, err
 	}
-	return &Log{log: l, dir: dir, known: k, files: newFiles()}, nil
+	l.Follows = true
+	return &Log{log: l, dir: dir, known: k, files: &parts.Index{Folder: parts.Folder{Dir: dir, Suffix: suffix}}}, nil
+}
+
+// Links is the log underneath, for commits that change no coverage.
+func (l *Log) Links() *linklog.Log[*footer.Footer] { return l.log }
+
+// Newest reads the log to its end, makes it durable, and returns its last number.
+func (l *Log) Newest(ctx context.Context) (n uint64, err error) {
+	err = l.log.Current(ctx, func() error {
+		n = l.log.Next() - 1
+		return nil
+	})
+	return n, err
 }
 
 // Path is the directory's name, for people.
@@ -71,7 +95,13 @@ func (codec) ID(f *footer.Footer) [16]byte              { return f.CommitID }
 func (codec) IsCheckpoint(f *footer.Footer) bool        { return f.Kind == footer.Checkpoint }
 func (codec) Write(w io.Writer, f *footer.Footer) error { return rawfile.Empty(w, f) }
 
-func (codec) Read(r io.ReaderAt, size int64) (*footer.Footer, error) { return footer.Read(r, size) }
+func (codec) Read(r io.ReaderAt, size int64) (*footer.Footer, error) {
+	f, err := footer.Read(r, size)
+	if err == nil && f.Typed != nil {
+		return nil, fmt.Errorf(`it holds typed tables, and %w: set mode = "append", or choose another dir`, linklog.ErrForeign)
+	}
+	return f, err
+}
 
 func (codec) Repair() string {
 	return "or move this commit and all later ones out of the directory: what they hold is then read from the source again, where the source still has it. If the directory is a secondary's, give that sink another name in the file as well: under the old one it counts as having them"

@@ -6,6 +6,7 @@ import (
 	"github.com/twg-io/twg/internal/faultpoint"
 	"github.com/twg-io/twg/plugins/parquet/footer"
 	"github.com/twg-io/twg/plugins/parquet/linklog"
+	"github.com/twg-io/twg/plugins/parquet/parts"
 	"github.com/twg-io/twg/plugins/parquet/rawfile"
 	"github.com/twg-io/twg/sdk"
 )
@@ -32,11 +33,16 @@ func (l *Log) Prune(ctx context.Context, ps []sdk.Prune, dryRun bool) ([]sdk.Pru
 }
 
 func (p *pruner) run(ctx context.Context, dryRun bool) error {
+	lock, err := parts.WhenFree(ctx, p.log.TryLock)
+	if err != nil {
+		return err
+	}
+	defer lock.Close()
 	log := p.log.log
 	if dryRun {
 		return log.Current(ctx, func() error { return p.plan(ctx) })
 	}
-	err := log.Renew(ctx, func() (*Temp, *footer.Footer, error) {
+	err = log.Renew(ctx, func() (*Temp, *footer.Footer, error) {
 		if err := p.plan(ctx); err != nil {
 			return nil, nil, err
 		}
@@ -49,11 +55,7 @@ func (p *pruner) run(ctx context.Context, dryRun bool) error {
 		return err
 	}
 	faultpoint.Hit("prune")
-	if err := log.Remove(ctx, p.below); err != nil {
-		return err
-	}
-	p.log.files.forget(p.below)
-	return nil
+	return p.log.removeBelow(ctx, p.below)
 }
 
 // without is the state as a checkpoint in which nothing is held below floors.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/twg-io/twg/plugins/parquet/parts"
 	"github.com/twg-io/twg/plugins/parquet/rawfile"
 	"github.com/twg-io/twg/sdk"
 )
@@ -16,6 +17,10 @@ type pruner struct {
 	log   *Log
 	asked map[sdk.Stream]sdk.Prune
 	stats map[uint64]map[sdk.Stream]rawfile.Stats // of files that were looked into
+
+	// A merged file counts as the last of its commits.
+	numbers []uint64
+	files   map[uint64]*parts.Entry
 
 	below  uint64               // commits below it are removed
 	floors map[sdk.Stream]int64 // of every stream, after it
@@ -27,7 +32,7 @@ type pruner struct {
 // is to stay, and that ends where, in each stream, everything in it lies below
 // everything behind it. The log is locked.
 func (p *pruner) plan(ctx context.Context) error {
-	if err := p.log.files.refresh(ctx, p.log.log); err != nil {
+	if err := p.list(ctx); err != nil {
 		return err
 	}
 	old, err := p.beginning(ctx)
@@ -41,7 +46,7 @@ func (p *pruner) plan(ctx context.Context) error {
 	}
 	for _, n := range old {
 		p.below = n + 1
-		for _, s := range p.log.files.commits[n].spans {
+		for _, s := range p.files[n].Spans {
 			if s.Next > p.floors[s.Stream] {
 				p.floors[s.Stream], p.rises = s.Next, true
 			}
@@ -51,6 +56,15 @@ func (p *pruner) plan(ctx context.Context) error {
 		old = p.leftovers(old)
 	}
 	return p.count(old)
+}
+
+func (p *pruner) list(ctx context.Context) error {
+	err := p.log.listFiles(ctx)
+	p.numbers, p.files = nil, map[uint64]*parts.Entry{}
+	for _, e := range p.log.files.Entries() {
+		p.numbers, p.files[e.Part.Last] = append(p.numbers, e.Part.Last), e
+	}
+	return err
 }
 
 // leftovers: without a new checkpoint only what the newest one stands for can
@@ -64,7 +78,7 @@ func (p *pruner) leftovers(old []uint64) []uint64 {
 
 // beginning lists the oldest commits of which nothing is to stay.
 func (p *pruner) beginning(ctx context.Context) (old []uint64, err error) {
-	for _, n := range p.log.files.numbers() {
+	for _, n := range p.numbers {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
@@ -79,7 +93,7 @@ func (p *pruner) beginning(ctx context.Context) (old []uint64, err error) {
 
 // goes reports whether nothing of commit n is to stay.
 func (p *pruner) goes(n uint64) (bool, error) {
-	for _, s := range p.log.files.commits[n].spans {
+	for _, s := range p.files[n].Spans {
 		st := p.log.st.peek(s.Stream)
 		a, asked := p.asked[s.Stream]
 		if s.Next <= st.Floor {
@@ -117,12 +131,13 @@ func (p *pruner) look(n uint64) (map[sdk.Stream]rawfile.Stats, error) {
 	if stats, ok := p.stats[n]; ok {
 		return stats, nil
 	}
-	if p.log.files.commits[n].rows == 0 {
+	if p.files[n].Rows == 0 {
 		return nil, nil
 	}
-	r, err := p.log.log.OpenCommit(n)
+	part := p.files[n].Part
+	r, err := p.log.Folder().Open(part)
 	if err != nil {
-		return nil, err
+		return nil, p.log.advise(err)
 	}
 	defer r.Close()
 	file, err := rawfile.OpenFile(r, r.Size())
@@ -130,7 +145,7 @@ func (p *pruner) look(n uint64) (map[sdk.Stream]rawfile.Stats, error) {
 		p.stats[n], err = file.Stats()
 	}
 	if err != nil {
-		return nil, p.log.Damaged(n, err)
+		return nil, p.log.Damaged(part, err)
 	}
 	return p.stats[n], nil
 }
@@ -152,15 +167,15 @@ func (p *pruner) cut(old []uint64) []uint64 {
 // what a commit behind old holds; -1: there is none.
 func (p *pruner) crossing(old []uint64) int {
 	lowest := map[sdk.Stream]int64{}
-	for _, n := range p.log.files.numbers()[len(old):] {
-		for _, s := range p.log.files.commits[n].spans {
+	for _, n := range p.numbers[len(old):] {
+		for _, s := range p.files[n].Spans {
 			if low, ok := lowest[s.Stream]; !ok || s.From < low {
 				lowest[s.Stream] = s.From
 			}
 		}
 	}
 	for at := len(old) - 1; at >= 0; at-- {
-		for _, s := range p.log.files.commits[old[at]].spans {
+		for _, s := range p.files[old[at]].Spans {
 			if low, ok := lowest[s.Stream]; ok && s.Next > low {
 				return at
 			}

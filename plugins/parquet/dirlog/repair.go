@@ -14,14 +14,14 @@ import (
 // Commits lists the commits that are there now, ascending.
 func (l *Log) Commits(ctx context.Context) (numbers []uint64, err error) {
 	err = l.log.Current(ctx, func() error {
-		numbers, err = l.log.Numbers(true, 0)
+		numbers, err = l.log.Numbers()
 		return err
 	})
 	return numbers, err
 }
 
 // NeedsRepair reports whether commit n is a file that some readers cannot open.
-// One that was pruned meanwhile needs none.
+// One that was pruned or merged meanwhile needs none.
 func (l *Log) NeedsRepair(n uint64) (bool, error) {
 	return l.ifOld(n, func(*io.SectionReader, *rawfile.Repair) error { return nil })
 }
@@ -32,7 +32,7 @@ func (l *Log) NeedsRepair(n uint64) (bool, error) {
 func (l *Log) Repair(n uint64) (bool, error) {
 	return l.ifOld(n, func(old *io.SectionReader, plan *rawfile.Repair) error {
 		if err := footer.CheckBody(old, old.Size()); err != nil {
-			return l.Damaged(n, err)
+			return l.log.Damaged(n, err)
 		}
 		return l.log.Replace(n, io.MultiReader(io.LimitReader(old, plan.Body), bytes.NewReader(plan.Footer)))
 	})
@@ -46,7 +46,7 @@ func (l *Log) ifOld(n uint64, do func(*io.SectionReader, *rawfile.Repair) error)
 	defer r.Close()
 	plan, err := rawfile.PlanRepair(r, r.Size())
 	if err != nil {
-		return false, l.Damaged(n, err)
+		return false, l.log.Damaged(n, err)
 	}
 	if plan == nil {
 		return false, nil

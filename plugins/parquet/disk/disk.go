@@ -22,7 +22,8 @@ type Dir interface {
 	// The name may be known to Link, Replace and Remove of this Dir only.
 	Create(name string) (File, error)
 	// Link gives a file a second name, or fails if that name exists. It is
-	// atomic, and durable only after Sync.
+	// atomic, and durable only after Sync. Either name may be "sub/name"; the Sync is
+	// then that directory's.
 	Link(from, to string) error
 	// Replace moves a file into the place of another, or fails if that one is
 	// gone. It is atomic, and durable only after Sync.

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"sync"
 	"syscall"
 )
 
@@ -65,6 +66,9 @@ func syncPath(path string) error {
 type local struct {
 	path string
 	dir  *os.File
+
+	syncing sync.Mutex
+	syncErr error
 }
 
 func (l *local) Path() string               { return l.path }
@@ -114,12 +118,18 @@ type localReader struct {
 func (r localReader) Size() int64 { return r.size }
 
 // Sync fsyncs the directory that was opened, and so makes sure that the path
-// still leads there: files are created by path.
+// still leads there: files are created by path. A failure stays, because the
+// kernel reports it once and several goroutines may depend on it.
 func (l *local) Sync() error {
 	if err := l.same(l.dir, ""); err != nil {
 		return err
 	}
-	return l.dir.Sync()
+	l.syncing.Lock()
+	defer l.syncing.Unlock()
+	if l.syncErr == nil {
+		l.syncErr = l.dir.Sync()
+	}
+	return l.syncErr
 }
 
 // same makes sure that a name (empty: the directory) is the file f.

@@ -28,7 +28,7 @@ func (d *MemDir) Kill() {
 func (d *MemDir) begin(op, name string) error {
 	d.m.mu.Lock()
 	if d.proc.dead || d.proc.boot != d.m.boots {
-		return fmt.Errorf("%s %s: the process is dead", op, name)
+		return fmt.Errorf("%s %s: the process is dead: %w", op, name, ErrKilled)
 	}
 	if d.m.Fail == nil {
 		return nil
@@ -120,7 +120,7 @@ func (d *MemDir) Link(from, to string) error {
 	if d.m.names[to] != nil {
 		return &fs.PathError{Op: "link", Path: to, Err: fs.ErrExist}
 	}
-	d.health.broken = false
+	d.m.dirs[to[:strings.LastIndex(to, "/")+1]].broken = false
 	d.m.names[to] = ino
 	return nil
 }

@@ -13,8 +13,15 @@ import (
 func decode(get func(key string) (string, bool)) (*Footer, error) {
 	f := &Footer{}
 	r := reader{get: get}
-	if v := r.text(keyVersion); r.err == nil && v != Version {
-		return nil, fmt.Errorf("log_version is %q and this twg reads %q: use the twg that wrote it, or a newer one", v, Version)
+	switch v := r.text(keyVersion); {
+	case v == TypedVersion:
+		f.Typed = &Typed{}
+		r.json(keyTyped, f.Typed)
+	case r.err == nil && v != Version:
+		return nil, fmt.Errorf("log_version is %q and this twg reads %q and %q: use the twg that wrote it, or a newer one", v, Version, TypedVersion)
+	}
+	if _, ok := get(keyWritten); ok {
+		r.json(keyWritten, &f.Written)
 	}
 	f.CommitID = r.hex16(keyCommit, r.text(keyCommit))
 	f.Kind = Kind(r.text(keyKind))

@@ -20,7 +20,7 @@ func from(m map[string]string) func(string) (string, bool) {
 
 func TestDecodeRefuses(t *testing.T) {
 	for name, c := range map[string]struct{ key, value, want string }{
-		"version":       {keyVersion, "2", "use the twg that wrote it"},
+		"version":       {keyVersion, "3", "use the twg that wrote it"},
 		"commit id":     {keyCommit, "00", "1 bytes instead of 16"},
 		"no hex":        {keyCommit, "xx", "commit_id"},
 		"kind":          {keyKind, "other", `"other" is not known`},

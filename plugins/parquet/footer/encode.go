@@ -19,6 +19,8 @@ const (
 	keyVoids     = "twg.voids"
 	keyEpochs    = "twg.epochs"
 	keyCursors   = "twg.cursors"
+	keyTyped     = "twg.typed"
+	keyWritten   = "twg.written"
 	keyBodyBytes = "twg.body_bytes"
 	keyBodyCRC   = "twg.body_crc32c"
 	keyFooterCRC = "twg.footer_crc32c"
@@ -105,7 +107,7 @@ func (f *Footer) Encode() []KeyValue {
 	for _, c := range f.Cursors {
 		cursors = append(cursors, cursorJSON{d.of(c.Stream), c.Position, c.Token})
 	}
-	return []KeyValue{
+	out := []KeyValue{
 		{keyVersion, Version},
 		{keyCommit, hex.EncodeToString(f.CommitID[:])},
 		{keyKind, string(f.Kind)},
@@ -114,10 +116,15 @@ func (f *Footer) Encode() []KeyValue {
 		{keyVoids, marshal(voids)},
 		{keyEpochs, marshal(epochs)},
 		{keyCursors, marshal(cursors)},
-		{keyBodyBytes, zeros16},
-		{keyBodyCRC, zeros8},
-		{keyFooterCRC, zeros8},
 	}
+	if f.Typed != nil {
+		out[0].Value = TypedVersion
+		out = append(out, KeyValue{keyTyped, marshal(f.Typed)})
+	}
+	if f.Written != (Period{}) {
+		out = append(out, KeyValue{keyWritten, marshal(f.Written)})
+	}
+	return append(out, KeyValue{keyBodyBytes, zeros16}, KeyValue{keyBodyCRC, zeros8}, KeyValue{keyFooterCRC, zeros8})
 }
 
 func marshal(v any) string {

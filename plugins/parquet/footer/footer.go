@@ -8,8 +8,11 @@ import (
 	"github.com/twg-io/twg/sdk/coverage"
 )
 
-// Version is the log's version that this package reads and writes.
-const Version = "1"
+// The versions of the log.
+const (
+	Version      = "1"
+	TypedVersion = "2"
+)
 
 // Kind says what a commit is for. Readers apply all kinds alike, but for
 // Checkpoint, which stands for everything before it.
@@ -39,8 +42,12 @@ type Footer struct {
 	// Epochs are the current ones of the streams that the commit is about.
 	Epochs  []Epoch
 	Cursors []sdk.Cursor
-	// Rows is the number of rows in the file; set when it was read.
-	Rows int64
+	// Typed is set in every file of a typed directory, and in no other.
+	Typed *Typed
+	// Written is set in a merged file.
+	Written Period
+	// Rows and their Bytes before compression are set when the file was read.
+	Rows, Bytes int64
 }
 
 // Span is a held interval of a stream.
@@ -60,4 +67,11 @@ type Epoch struct {
 	Stream sdk.Stream
 	sdk.Epoch
 	Owner string
+}
+
+// Period is when the oldest and the newest of some files were written, in seconds
+// since 1970.
+type Period struct {
+	First int64 `json:"first"`
+	Last  int64 `json:"last"`
 }

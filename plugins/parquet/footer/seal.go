@@ -98,6 +98,9 @@ func Read(r io.ReaderAt, size int64) (*Footer, error) {
 		return nil, fmt.Errorf("%s is %q and the file has %d bytes before its footer: it is damaged", keyBodyBytes, v, body)
 	}
 	f.Rows = meta.NumRows
+	for _, group := range meta.RowGroups {
+		f.Bytes += group.TotalByteSize
+	}
 	return f, nil
 }
 

@@ -139,3 +139,13 @@ func (l *Log[C]) Plain(c C) (*Temp, C, error) {
 	}
 	return t, c, nil
 }
+
+// AppendCheckpoint commits a checkpoint, so that all before it may be removed.
+func (l *Log[C]) AppendCheckpoint(ctx context.Context) error { return l.Renew(ctx, l.buildCheckpoint) }
+
+// Next is the number of the next commit. To be called inside of Current or a Build.
+func (l *Log[C]) Next() uint64 { return l.last + 1 }
+
+// SyncNames makes durable what a Build has linked for its commit to refer to. To be
+// called inside of that Build.
+func (l *Log[C]) SyncNames() error { return l.syncDir() }

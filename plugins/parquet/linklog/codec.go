@@ -1,6 +1,12 @@
 package linklog
 
-import "io"
+import (
+	"errors"
+	"io"
+)
+
+// ErrForeign is Read's answer for a sound file of another kind of log.
+var ErrForeign = errors.New("raw records and typed tables cannot share a directory")
 
 // Codec is what the commits of a log are, and the state that they add up to.
 // A Log calls it while it holds its lock; a codec whose state is read beside
@@ -28,4 +34,12 @@ type Codec[C any] interface {
 	// Repair says what a person can do about a file that is lost or damaged:
 	// the end of a sentence that begins with "restore the file from a backup".
 	Repair() string
+}
+
+// Finisher is a Codec whose commits leave work to do once they are durable. Every
+// process finishes the newest commit before it relies on it or links the next, so
+// no other can be unfinished.
+type Finisher[C any] interface {
+	// Finish may run many times for one commit, also in several processes at once.
+	Finish(n uint64, c C) error
 }

@@ -19,6 +19,9 @@ func (l *Log[C]) link(t *Temp, c C) (bool, error) {
 	if next, err := l.dir.Exists(l.name(n + 1)); err != nil || next {
 		return false, err
 	}
+	if gone, err := l.gone(); gone != nil || err != nil {
+		return false, err
+	}
 	err := l.dir.Link(t.name, l.name(n))
 	faultpoint.Hit("link")
 	if err != nil {
@@ -41,18 +44,41 @@ func (l *Log[C]) isThere(n uint64, c C) (bool, error) {
 }
 
 // guard makes sure, after n was linked, that no one had used the number
-// before and removed it. n is removed only where that is certain: another
-// writer may have linked n+1 meanwhile.
+// before and removed it.
 func (l *Log[C]) guard(n uint64) error {
 	gone, err := l.gone()
+	if gone == nil && err == nil {
+		gone, err = l.relinked()
+	}
 	if gone != nil {
-		_ = l.dir.Remove(l.name(n))
+		l.takeBack(n)
 		err = gone
 	}
 	if err != nil {
 		return l.breakWith(err)
 	}
 	return nil
+}
+
+// relinked notices that the newest commit that was read is gone although its name
+// is there: another sleeper linked that number, and has not taken it back.
+func (l *Log[C]) relinked() (gone, err error) {
+	if l.last == 0 {
+		return nil, nil
+	}
+	same, err := l.isThere(l.last, l.newest)
+	if same || err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	return moved{fmt.Errorf("commit %d (%s), which was read, is gone", l.last, l.name(l.last))}, nil
+}
+
+// takeBack spares an n that has a successor. It may be a true commit, which others
+// have built on before they removed all below it.
+func (l *Log[C]) takeBack(n uint64) {
+	if next, err := l.dir.Exists(l.name(n + 1)); err == nil && !next {
+		_ = l.dir.Remove(l.name(n))
+	}
 }
 
 // gone says why the newest commit that was read is there no longer, if so:

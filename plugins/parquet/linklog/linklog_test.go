@@ -166,7 +166,7 @@ func TestRemoveAsksForACheckpoint(t *testing.T) {
 	if s.sum != 10 {
 		t.Errorf("the sum is %d", s.sum)
 	}
-	if _, err := again.ReadCommit(1); !errors.Is(err, fs.ErrNotExist) {
+	if _, err := again.read(1); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("commit 1 is there after it was removed: %v", err)
 	}
 }

@@ -2,8 +2,6 @@ package linklog
 
 import (
 	"context"
-	"crypto/rand"
-	"encoding/hex"
 	"errors"
 	"io/fs"
 	"sync"
@@ -22,6 +20,9 @@ const CheckpointEvery = 128
 type Log[C any] struct {
 	// Every is CheckpointEvery; tests have less patience. To be set before use.
 	Every uint64
+	// Follows: when others have removed commits that were not read yet, the Log goes
+	// on from their checkpoint instead of failing with ErrMoved. To be set before use.
+	Follows bool
 
 	temps
 	codec Codec[C]
@@ -29,6 +30,7 @@ type Log[C any] struct {
 	// mu is held by whoever reads or appends commits, and while fsync runs.
 	mu         sync.Mutex
 	last       uint64        // the newest commit that was read
+	newest     C             // commit last
 	checkpoint atomic.Uint64 // the newest one; 0: none. Written under mu.
 	previous   uint64        // the checkpoint before it, if it was read
 	tidied     uint64        // what lies below was removed
@@ -39,9 +41,7 @@ type Log[C any] struct {
 // Open reads the log in dir, removes what dead writers left, and makes what
 // it has read durable. It takes dir over; Close closes it.
 func Open[C any](ctx context.Context, dir disk.Dir, codec Codec[C]) (*Log[C], error) {
-	var token [8]byte
-	rand.Read(token[:])
-	l := &Log[C]{Every: CheckpointEvery, codec: codec, temps: temps{dir: dir, writer: hex.EncodeToString(token[:])}}
+	l := &Log[C]{Every: CheckpointEvery, codec: codec, temps: temps{dir: dir, writer: newWriterName()}}
 	if err := l.open(ctx); err != nil {
 		return nil, OpError("open log "+dir.Path(), err)
 	}
@@ -112,33 +112,6 @@ func (l *Log[C]) scan(clean bool) (newest uint64, err error) {
 	return newest, nil
 }
 
-// load reads the commits up to newest, back to a checkpoint.
-func (l *Log[C]) load(newest uint64) error {
-	var back []C // newest first
-	for n := newest; n > 0; n-- {
-		c, err := l.read(n)
-		if errors.Is(err, fs.ErrNotExist) {
-			return l.missing(n, newest)
-		}
-		if err != nil {
-			return err
-		}
-		back = append(back, c)
-		if l.codec.IsCheckpoint(c) {
-			break
-		}
-	}
-	l.codec.Reset()
-	l.last, l.previous = newest-uint64(len(back)), 0
-	l.checkpoint.Store(0)
-	for i := range back {
-		if err := l.apply(back[len(back)-1-i]); err != nil {
-			return l.damaged(l.last+1, err)
-		}
-	}
-	return nil
-}
-
 // read reads commit n. fs.ErrNotExist: there is none.
 func (l *Log[C]) read(n uint64) (c C, err error) {
 	r, err := l.dir.Open(l.name(n))
@@ -157,6 +130,9 @@ func (l *Log[C]) read(n uint64) (c C, err error) {
 func (l *Log[C]) damaged(n uint64, err error) error {
 	if _, ok := errors.AsType[*fs.PathError](err); ok {
 		return err // the disk failed, not the content
+	}
+	if errors.Is(err, ErrForeign) {
+		return sdk.Errorf(sdk.KindFatal, "", "%w", err)
 	}
 	repair := l.codec.Repair()
 	if n < l.checkpoint.Load() {

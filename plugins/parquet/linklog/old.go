@@ -19,17 +19,10 @@ func (l *Log[C]) Last() uint64 {
 	return l.last
 }
 
-// Numbers lists the commits that were read, ascending. Without list it is
-// taken for granted that those after the given one are there. To be called
-// inside of Current, Append, Renew or Settle.
-func (l *Log[C]) Numbers(list bool, after uint64) ([]uint64, error) {
+// Numbers lists the commits that were read and are still there, ascending. To be
+// called inside of Current, Append, Renew or Settle.
+func (l *Log[C]) Numbers() ([]uint64, error) {
 	var out []uint64
-	if !list {
-		for n := after + 1; n <= l.last; n++ {
-			out = append(out, n)
-		}
-		return out, nil
-	}
 	names, err := l.dir.List()
 	if err != nil {
 		return nil, err
@@ -39,7 +32,7 @@ func (l *Log[C]) Numbers(list bool, after uint64) ([]uint64, error) {
 		if err != nil {
 			return nil, sdk.Errorf(sdk.KindFatal, "", "%w", err)
 		}
-		if ok && n > after && n <= l.last {
+		if ok && n <= l.last {
 			out = append(out, n)
 		}
 	}
@@ -50,11 +43,6 @@ func (l *Log[C]) Numbers(list bool, after uint64) ([]uint64, error) {
 // Checkpoint is the newest checkpoint that was read; 0: none. It may be called
 // at any time.
 func (l *Log[C]) Checkpoint() uint64 { return l.checkpoint.Load() }
-
-// ReadCommit reads commit n, which may be older than the newest checkpoint. To
-// be called inside of Current, Append, Renew or Settle. fs.ErrNotExist: it was
-// removed.
-func (l *Log[C]) ReadCommit(n uint64) (C, error) { return l.read(n) }
 
 // OpenCommit opens commit n to read its data, and checks it once more. It may
 // be called at any time. fs.ErrNotExist: it was removed.
@@ -93,7 +81,7 @@ func (l *Log[C]) Remove(ctx context.Context, below uint64) error {
 
 // remove removes in ascending order: see gone.
 func (l *Log[C]) remove(ctx context.Context, below uint64) error {
-	ns, err := l.Numbers(true, 0)
+	ns, err := l.Numbers()
 	if err != nil {
 		return err
 	}

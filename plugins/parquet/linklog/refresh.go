@@ -23,6 +23,17 @@ var errBroken = errors.New("the log must be opened again")
 // refresh reads the commits of other writers.
 func (l *Log[C]) refresh(ctx context.Context) error {
 	for {
+		err := l.readOn(ctx)
+		overtaken := errors.Is(err, ErrMoved) || err != nil && l.last == 0
+		if !overtaken || !l.Follows || !l.catchUp() {
+			return err
+		}
+		l.broken = nil
+	}
+}
+
+func (l *Log[C]) readOn(ctx context.Context) error {
+	for {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
@@ -68,6 +79,7 @@ func (l *Log[C]) apply(c C) error {
 		return err
 	}
 	l.last++
+	l.newest = c
 	if l.codec.IsCheckpoint(c) {
 		l.previous = l.checkpoint.Swap(l.last)
 	}
@@ -81,6 +93,11 @@ func (l *Log[C]) syncDir() error {
 	faultpoint.Hit("dirsync")
 	if err != nil {
 		return l.breakWith(fmt.Errorf("fsync directory: %w", err))
+	}
+	if f, ok := l.codec.(Finisher[C]); ok && l.synced != last {
+		if err := f.Finish(last, l.newest); err != nil {
+			return l.breakWith(err)
+		}
 	}
 	l.synced = last
 	return nil

@@ -20,7 +20,7 @@ func (l *Log[C]) Replace(n uint64, content io.Reader) error {
 	if err := t.Sync(); err != nil {
 		return err
 	}
-	if err := l.dir.Replace(t.name, l.name(n)); err != nil {
+	if err := t.Replace(l.name(n)); err != nil {
 		return err
 	}
 	return l.lockAndSync()
@@ -33,7 +33,7 @@ func (l *Log[C]) Mark(name string) error {
 		return err
 	}
 	defer t.Discard()
-	if err := l.dir.Link(t.name, name); err != nil && !errors.Is(err, fs.ErrExist) {
+	if err := t.Link(name); err != nil && !errors.Is(err, fs.ErrExist) {
 		return err
 	}
 	return l.lockAndSync()

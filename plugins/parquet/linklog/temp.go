@@ -1,6 +1,8 @@
 package linklog
 
 import (
+	"crypto/rand"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -27,6 +29,15 @@ type temps struct {
 	writer string // random, part of the names
 	made   atomic.Uint64
 }
+
+func newWriterName() string {
+	var token [8]byte
+	rand.Read(token[:])
+	return hex.EncodeToString(token[:])
+}
+
+// TempIn creates a temporary file in a directory that need not be a log.
+func TempIn(dir disk.Dir) (*Temp, error) { return (&temps{dir: dir, writer: newWriterName()}).Temp() }
 
 // Temp creates a file that no reader sees. Another process that opens the log
 // just then may take it for a dead one's; the next name has better luck.
@@ -56,6 +67,21 @@ func (t *Temp) Sync() error {
 	faultpoint.Hit("fsync")
 	return err
 }
+
+// Link gives the file a name that is not a commit's, unless the name is taken.
+func (t *Temp) Link(name string) error { return t.dir.Link(t.name, name) }
+
+// Show gives the file a second temporary name for a moment.
+func (t *Temp) Show() error {
+	second := tempPrefix + newWriterName() + "-0" + tempSuffix
+	if err := t.Link(second); err != nil {
+		return err
+	}
+	return t.dir.Remove(second)
+}
+
+// Replace puts the file in the place of another.
+func (t *Temp) Replace(name string) error { return t.dir.Replace(t.name, name) }
 
 // Discard removes the temporary name and closes the file. A commit that was
 // linked keeps its other name. It may be called again.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 	"github.com/parquet-go/parquet-go/compress"
+	"github.com/parquet-go/parquet-go/format"
 
 	"github.com/twg-io/twg/plugins/parquet/footer"
 	"github.com/twg-io/twg/sdk/frame"
@@ -40,7 +41,7 @@ type Options struct {
 // error it must be given up. Not safe for concurrent use.
 type Writer struct {
 	opt  Options
-	out  output
+	out  footer.Output
 	pq   *parquet.Writer
 	cols [numColumns][]parquet.Value
 
@@ -74,7 +75,7 @@ func NewWriter(opt Options) *Writer {
 
 // Reset begins a new file.
 func (w *Writer) Reset(to io.Writer) {
-	w.out.reset(to)
+	w.out.Reset(to)
 	w.pq.Reset(&w.out)
 	w.rows, w.bytes, w.groupRows, w.groupBytes = 0, 0, 0, 0
 }
@@ -100,7 +101,7 @@ func (w *Writer) Append(v frame.View, ids []byte, s frame.Stream, from, to int) 
 		w.groupRows += n
 		w.groupBytes += size
 		if w.groupRows >= w.opt.RowGroupRows || w.groupBytes >= RowGroupBytes {
-			if err := w.endRowGroup(); err != nil {
+			if err := w.EndRowGroup(); err != nil {
 				return err
 			}
 		}
@@ -110,20 +111,17 @@ func (w *Writer) Append(v frame.View, ids []byte, s frame.Stream, from, to int) 
 
 // Finish completes the file. f's checksums are of what was really written.
 func (w *Writer) Finish(f *footer.Footer) error {
-	if err := w.endRowGroup(); err != nil {
+	if err := w.EndRowGroup(); err != nil {
 		return err
 	}
-	for _, kv := range f.Encode() {
-		w.pq.SetKeyValueMetadata(kv.Key, kv.Value)
-	}
-	w.out.hold()
-	if err := w.pq.Close(); err != nil {
-		return err
-	}
-	return w.out.seal()
+	return w.out.Finish(w.pq, f, func(m *format.FileMetaData) { makePortable(m) })
 }
 
-func (w *Writer) endRowGroup() error {
+// GroupBytes is the part of Bytes whose pages are in memory until EndRowGroup.
+func (w *Writer) GroupBytes() int64 { return w.groupBytes }
+
+// EndRowGroup writes the pages out.
+func (w *Writer) EndRowGroup() error {
 	w.groupRows, w.groupBytes = 0, 0
 	return w.pq.Flush()
 }

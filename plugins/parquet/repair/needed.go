@@ -24,7 +24,7 @@ func Needed(ctx context.Context, log *dirlog.Log) (bool, error) {
 	if old, err := anyOld(log, commits); old || err != nil {
 		return old, err
 	}
-	return hasOldLanes(log.Dir())
+	return HasOldLanes(log.Dir())
 }
 
 func anyOld(log *dirlog.Log, commits []uint64) (bool, error) {
@@ -36,7 +36,8 @@ func anyOld(log *dirlog.Log, commits []uint64) (bool, error) {
 	return false, nil
 }
 
-func hasOldLanes(dir disk.Dir) (bool, error) {
+// HasOldLanes reports whether _twg is in the form that an earlier twg can use.
+func HasOldLanes(dir disk.Dir) (bool, error) {
 	if there, err := dir.Exists(lanes.Dir); err != nil || !there {
 		return false, err
 	}

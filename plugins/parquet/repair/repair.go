@@ -115,7 +115,7 @@ func (r *run) lookForOldWriter(ctx context.Context) error {
 
 // convertLanes spares an old writer, which could not go on afterwards.
 func (r *run) convertLanes(ctx context.Context) error {
-	old, err := hasOldLanes(r.dir)
+	old, err := HasOldLanes(r.dir)
 	if err != nil || !old || r.OldWriter {
 		return err
 	}

@@ -36,11 +36,11 @@ func (s *Sink) judge(set Settings, a activity, err error) error {
 // log is opened again, and f is called again.
 func withLog[T any](ctx context.Context, s *Sink, a activity, f func(*dirlog.Log) (T, error)) (none T, _ error) {
 	for again := false; ; again = true {
-		l, set, err := s.open(ctx)
+		dir, set, err := s.open(ctx)
 		if err != nil {
 			return none, err
 		}
-		out, err := f(l)
+		out, err := f(dir.Log)
 		if err == nil || again || !errors.Is(err, dirlog.ErrMoved) {
 			return out, s.judge(set, a, err)
 		}

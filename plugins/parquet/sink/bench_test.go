@@ -18,17 +18,18 @@ import (
 //	go test ./plugins/parquet/sink -bench Write -benchtime 500x
 func BenchmarkWrite(b *testing.B) {
 	for _, compression := range []string{"zstd", "snappy", "none"} {
-		b.Run(compression, func(b *testing.B) { benchmarkWrite(b, compression) })
+		b.Run(compression, func(b *testing.B) {
+			s := New()
+			configure(b, s, b.TempDir(), `,"compression":"`+compression+`"`)
+			benchmarkWrite(b, s, benchFrames(b, 32))
+		})
 	}
 }
 
 const benchRows = 2048
 
-func benchmarkWrite(b *testing.B, compression string) {
-	s := New()
-	configure(b, s, b.TempDir(), `,"compression":"`+compression+`"`)
+func benchmarkWrite(b *testing.B, s *Sink, frames []*sdk.Batch) {
 	ses := openSession(b, s, sdk.GranularityBatch)
-	frames := benchFrames(b, 32)
 	b.SetBytes(int64(frames[0].Frame.Len()))
 	b.ReportAllocs()
 	b.ResetTimer()

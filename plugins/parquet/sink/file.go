@@ -5,7 +5,6 @@ import (
 
 	"github.com/twg-io/twg/plugins/parquet/dirlog"
 	"github.com/twg-io/twg/plugins/parquet/footer"
-	"github.com/twg-io/twg/plugins/parquet/rawfile"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
 	"github.com/twg-io/twg/sdk/sinkkit"
@@ -15,8 +14,7 @@ import (
 // A batch whose rows are all held already waits for it too: files are
 // committed in order, so then everything before it is durable.
 type file struct {
-	temp    *dirlog.Temp    // nil: no row yet
-	raw     *rawfile.Writer // nil: no row yet
+	body    body
 	batches []batch
 	// held are the positions that this file adds to its streams.
 	held    map[sdk.Stream]*coverage.Set
@@ -30,8 +28,9 @@ type batch struct {
 	spans []sdk.Span
 }
 
-func newFile() *file {
+func newFile(b body) *file {
 	return &file{
+		body:    b,
 		held:    map[sdk.Stream]*coverage.Set{},
 		claims:  map[dirlog.Claim]bool{},
 		cursors: map[sdk.Stream][]sdk.Cursor{},
@@ -55,14 +54,6 @@ func (f *file) add(b *sdk.Batch, missing [][]coverage.Interval) {
 	for _, c := range b.Cursors {
 		f.cursors[c.Stream] = append(f.cursors[c.Stream], c)
 	}
-}
-
-// size counts the rows, and their bytes before compression.
-func (f *file) size() (rows, bytes int64) {
-	if f.raw == nil {
-		return 0, 0
-	}
-	return f.raw.Rows(), f.raw.Bytes()
 }
 
 // subtract returns the parts of is that f does not add.
@@ -103,12 +94,4 @@ func (f *file) claimList() []dirlog.Claim {
 		out = append(out, c)
 	}
 	return out
-}
-
-// discard gives up what is not committed.
-func (f *file) discard() {
-	if f.temp != nil {
-		f.temp.Discard() // a leftover is hidden, and the next Open removes it
-		f.temp = nil
-	}
 }

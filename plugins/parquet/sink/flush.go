@@ -52,7 +52,7 @@ func (w *writer) drop() []*file {
 	files := w.queue
 	w.queue = nil
 	for _, f := range files {
-		f.discard()
+		f.body.Discard()
 	}
 	close(w.moved)
 	w.moved = make(chan struct{})

@@ -2,16 +2,18 @@ package sink
 
 import (
 	"github.com/twg-io/twg/plugins/parquet/rawfile"
+	"github.com/twg-io/twg/plugins/parquet/tablefile"
+	"github.com/twg-io/twg/plugins/parquet/tablelog"
 	"github.com/twg-io/twg/sdk"
 )
 
 const (
 	// files hold row groups at a time: see writer.
 	files = 2
-	// largeFrames are those of one record that is larger than a frame: as it
+	// These frames are those of one record that is larger than a frame: as it
 	// arrives, as it waits, and for each file in its column's page, which grows
 	// by copying, and compressed.
-	largeFrames = 2 + 3*files
+	waitingFrames, writerFrames = 2, 3
 	// replayBytes are a Replay's: a page of each column and what expands it, and
 	// frames; rowBytes are for each row of a file that is read (rawfile.Rows).
 	replayBytes = 24 << 20
@@ -21,7 +23,7 @@ const (
 	logBytes = 4 << 20
 )
 
-// memory is what waits for Write, and for each of two files a row group's pages
+// memory is what waits for Write, and for each of two files and a merge a row group's pages
 // and the buffers of its columns. As a rule pages take half of what their rows
 // take; in the extreme nothing is gained by compressing them.
 func (s Settings) memory() sdk.Memory {
@@ -31,10 +33,36 @@ func (s Settings) memory() sdk.Memory {
 	if s.Compression == "none" {
 		usual = group
 	}
-	return sdk.Memory{
-		Usual:   sdk.Garbage * (waiting + files*(usual+rawfile.WriterBytes) + logBytes),
-		Extreme: sdk.Garbage * files * (group - usual),
-		Frames:  sdk.Garbage * largeFrames,
-		Replay:  sdk.Garbage * (replayBytes + int64(s.MaxFileRows)*rowBytes),
+	writers, reading := int64(files), int64(0)
+	if s.MergeAfterFiles > 0 {
+		writers, reading = files+1, replayBytes
 	}
+	known, most := s.tableBytes(group)
+	m := sdk.Memory{
+		Usual:   sdk.Garbage * (waiting + writers*(usual+rawfile.WriterBytes+known) + reading + logBytes),
+		Extreme: sdk.Garbage * writers * (group - usual + most - known),
+		Frames:  sdk.Garbage * (waitingFrames + writerFrames*int(writers)),
+	}
+	if !s.typed() {
+		m.Replay = sdk.Garbage * (replayBytes + int64(s.MaxFileRows)*rowBytes)
+	}
+	return m
+}
+
+// tableBytes is what the files of one typed commit take besides their row groups, which
+// together are no larger than one: for the tables that are known, and for as many as
+// further topics can bring.
+func (s Settings) tableBytes(group int64) (known, most int64) {
+	var tables, leaves int64
+	for _, c := range s.contracts {
+		tables += int64(max(1, len(s.naming().Known(&c))))
+		leaves = max(leaves, int64(tablefile.Leaves(c.Columns)))
+	}
+	of := func(n int64) int64 {
+		return n*(tablefile.WriterBytes+leaves*tablefile.LeafBytes) + min(n*leaves*tablefile.PageBytes, 2*group)
+	}
+	if known = of(min(tables, tablelog.MaxFiles)); s.naming().ByTopic() {
+		tables = max(tables, 2*tablelog.MaxFiles)
+	}
+	return known, of(tables)
 }

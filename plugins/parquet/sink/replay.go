@@ -5,11 +5,11 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"io/fs"
 
 	"github.com/twg-io/twg/internal/faultpoint"
 	"github.com/twg-io/twg/plugins/parquet/dirlog"
 	"github.com/twg-io/twg/plugins/parquet/linklog"
+	"github.com/twg-io/twg/plugins/parquet/parts"
 	"github.com/twg-io/twg/plugins/parquet/rawfile"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
@@ -18,24 +18,22 @@ import (
 )
 
 // Replay implements sdk.Replayer. Which file holds which positions is read,
-// and durable, before the first row is; a file that is gone when its turn
-// comes was pruned, and is not reported. Batches ascend by position, and
+// and durable, before the first row is; what is pruned before its turn
+// comes is not reported. Batches ascend by position, and
 // their spans together are the spans that are returned.
 func (s *Sink) Replay(ctx context.Context, w sdk.Window, f func(*sdk.Batch) error) ([]sdk.Span, error) {
 	r := &replay{stream: w.Stream, framer: sinkkit.NewFramer(w.Stream, sdk.DefaultLimits, func(b *sdk.Batch) error { return give(ctx, b, f) })}
-	pieces, err := withLog(ctx, s, reading, func(l *dirlog.Log) ([]dirlog.Piece, error) {
+	pieces, err := withLog(ctx, s, reading, func(l *dirlog.Log) ([]parts.Piece, error) {
+		if s.settings().typed() {
+			return nil, errNotRaw
+		}
 		r.log = l
 		return l.Pieces(ctx, w.Stream, coverage.Interval{From: w.From, Next: w.Next})
 	})
 	if err != nil {
 		return nil, err
 	}
-	for _, p := range pieces {
-		if err = r.piece(ctx, p); err != nil {
-			break
-		}
-	}
-	if err == nil {
+	if err = r.pieces(ctx, pieces, w.Next); err == nil {
 		err = r.framer.Flush()
 	}
 	if g, ok := errors.AsType[given](err); ok {
@@ -55,15 +53,24 @@ type replay struct {
 	prefix []byte
 }
 
-// piece reads what one commit holds.
-func (r *replay) piece(ctx context.Context, p dirlog.Piece) error {
+// pieces asks again where a file is gone: its rows may be in a merged one.
+func (r *replay) pieces(ctx context.Context, left []parts.Piece, end int64) (err error) {
+	for len(left) > 0 && err == nil {
+		if err = r.piece(ctx, left[0]); errors.Is(err, parts.ErrGone) {
+			left, err = r.log.Pieces(ctx, r.stream, coverage.Interval{From: left[0].From, Next: end})
+		} else {
+			left = left[1:]
+		}
+	}
+	return err
+}
+
+// piece reads what one file holds.
+func (r *replay) piece(ctx context.Context, p parts.Piece) error {
 	if err := r.framer.Begin(p.From); err != nil {
 		return err
 	}
-	file, err := r.log.File(p.Commit)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
+	file, err := r.log.File(p.Part)
 	if err != nil {
 		return err
 	}
@@ -73,7 +80,7 @@ func (r *replay) piece(ctx context.Context, p dirlog.Piece) error {
 		err = rows.Rows(ctx, r.stream, p.Interval, r.row)
 	}
 	if err != nil {
-		return r.blame(ctx, p.Commit, err)
+		return r.blame(ctx, p.Part, err)
 	}
 	r.framer.End(p.Next)
 	return nil
@@ -95,11 +102,11 @@ func give(ctx context.Context, b *sdk.Batch, f func(*sdk.Batch) error) error {
 
 // blame says whose error it is: the file's, unless it is the caller's or the
 // disk's.
-func (r *replay) blame(ctx context.Context, commit uint64, err error) error {
+func (r *replay) blame(ctx context.Context, file parts.Part, err error) error {
 	if _, ok := errors.AsType[given](err); ok || ctx.Err() != nil {
 		return err
 	}
-	return r.log.Damaged(commit, err)
+	return r.log.Damaged(file, err)
 }
 
 func (r *replay) row(rec *frame.Record, id []byte) error {

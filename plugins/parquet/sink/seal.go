@@ -20,11 +20,12 @@ func (w *writer) seal(ctx context.Context) error {
 		}
 		for f := w.take(); f != nil; f = w.take() {
 			rb, err := w.commit(ctx, f)
-			f.discard()
+			f.body.Discard()
 			if err := w.judge(err); err != nil {
 				return err
 			}
 			w.settle(f, rb)
+			w.upkeep.committed()
 		}
 		if w.finished() {
 			return nil
@@ -67,23 +68,7 @@ func (w *writer) commit(ctx context.Context, f *file) (*dirlog.Rollback, error) 
 	if len(foot.Spans)+len(foot.Cursors) == 0 {
 		return w.log.Settle(ctx, f.claimList())
 	}
-	if err := w.ensureSealing(f); err != nil {
-		return nil, err
-	}
-	if err := f.raw.Finish(foot); err != nil {
-		return nil, err
-	}
-	faultpoint.Hit("close")
-	if err := f.temp.Sync(); err != nil {
-		return nil, err
-	}
-	return w.log.Commit(ctx, f.temp, foot, f.claimList())
-}
-
-func (w *writer) ensureSealing(f *file) error {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.ensure(f)
+	return f.body.Commit(ctx, foot, f.claimList())
 }
 
 // settle answers f's batches. If f was rolled back, what came after it is
@@ -92,11 +77,8 @@ func (w *writer) settle(f *file, rb *dirlog.Rollback) {
 	w.mu.Lock()
 	w.sealing = nil
 	var after []*file
-	switch {
-	case rb != nil:
+	if rb != nil {
 		after = w.drop()
-	case f.raw != nil && len(w.free) < 2:
-		w.free = append(w.free, f.raw) // its encoder is sound
 	}
 	w.mu.Unlock()
 	faultpoint.Hit("receipt")

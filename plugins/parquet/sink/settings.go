@@ -18,18 +18,29 @@ type Settings struct {
 	Compression  string        `twg:"compression" default:"zstd" doc:"zstd, snappy or none" validate:"oneof=zstd|snappy|none"`
 	Level        int           `twg:"compression_level" default:"1" doc:"level of zstd, from 1 (fastest) to 4 (smallest); the others have none" validate:"min=1,max=4"`
 	RowGroupRows int           `twg:"row_group_rows" default:"100000" doc:"a row group ends at this number of rows, or at 64 MiB of rows" validate:"min=1"`
+
+	MergeAfterFiles int    `twg:"merge_after_files" default:"0" doc:"merge small files whenever so many were added; 0: never" validate:"min=0"`
+	Mode            string `twg:"mode" doc:"append: write the tables of the pipeline's contracts instead of raw records"`
+	Table           string `twg:"table" doc:"with mode, a table's folder in dir; may contain {contract} and {topic}"`
+
+	contracts []sdk.Contract
 }
 
-// capabilities are what the sink can do with any valid settings.
+// capabilities are what the sink can do with valid settings.
 func (s Settings) capabilities() sdk.Capabilities {
+	shape := sdk.ShapeRaw
+	if s.typed() {
+		shape = sdk.ShapeTable
+	}
 	return sdk.Capabilities{
 		Durable:         true,
-		Replayable:      true,
+		Replayable:      !s.typed(),
+		KeepsRefused:    s.typed(),
 		OffsetStore:     true,
 		OwnCoverage:     true,
 		Fencing:         true,
 		Idempotent:      true,
-		Shapes:          []sdk.Shape{sdk.ShapeRaw},
+		Shapes:          []sdk.Shape{shape},
 		HoldsUntilClose: true,
 		MaxFileAge:      s.MaxFileAge,
 		Targets:         []string{"directory " + s.Dir},
@@ -48,7 +59,10 @@ func (s Settings) rawOptions() (rawfile.Options, error) {
 func (s *Sink) Configure(in sdk.Settings) (sdk.Capabilities, sdk.Diagnostics) {
 	var set Settings
 	diags := in.Decode(&set)
-	if diags.HasErrors() {
+	if set.typed() {
+		set.contracts = in.Contracts()
+	}
+	if diags = append(diags, set.checkTyped()...); diags.HasErrors() {
 		return sdk.Capabilities{}, diags
 	}
 	set.Dir = filepath.Clean(set.Dir)

@@ -1,6 +1,6 @@
-// Package sink is the Parquet sink: batches of raw records become rows of
+// Package sink is the Parquet sink: batches of records become rows of
 // files, and a file that is complete becomes a commit of the log in its
-// directory (package dirlog). Its receipts say that the commit is durable.
+// directory (dirlog, or tablelog if typed). Its receipts say that the commit is durable.
 package sink
 
 import (
@@ -12,13 +12,14 @@ import (
 	"github.com/twg-io/twg/plugins/parquet/dirlog"
 	"github.com/twg-io/twg/plugins/parquet/disk"
 	"github.com/twg-io/twg/plugins/parquet/lanes"
+	"github.com/twg-io/twg/plugins/parquet/merge"
 	"github.com/twg-io/twg/plugins/parquet/repair"
 	"github.com/twg-io/twg/plugins/parquet/trouble"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/sinkkit"
 )
 
-// Sink implements sdk.Sink, sdk.Replayer, sdk.Inventory and sdk.RecoveryStore.
+// Sink implements sdk.Sink, sdk.Replayer, sdk.Inventory, sdk.RefusedLister and sdk.RecoveryStore.
 type Sink struct {
 	dial     func(path string, create bool) (disk.Dir, error)
 	warned   sync.Once // of old files
@@ -27,7 +28,7 @@ type Sink struct {
 
 	mu    sync.Mutex // held while a log is opened
 	set   *Settings
-	log   *dirlog.Log
+	dir   merge.Directory
 	lanes *lanes.Store
 }
 
@@ -43,35 +44,39 @@ func (*Sink) Describe() sdk.Description {
 		Name:    "parquet",
 		Version: "0.1.0",
 		Kind:    sdk.KindSink,
-		Doc:     "Raw records as Parquet files in a local directory that is a log: files appear complete, once, in order.",
+		Doc:     "Raw records or typed tables as Parquet files in a local directory that is a log: files appear complete, once, in order.",
 		Schema:  sdk.SchemaOf(Settings{}),
 	}
 }
 
 // open returns the log, opening it first or, where it broke, again.
-func (s *Sink) open(ctx context.Context) (*dirlog.Log, Settings, error) {
+func (s *Sink) open(ctx context.Context) (none merge.Directory, _ Settings, _ error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.set == nil {
-		return nil, Settings{}, sdk.Errorf(sdk.KindFatal, "open parquet sink", "it was not configured")
+		return none, Settings{}, sdk.Errorf(sdk.KindFatal, "open parquet sink", "it was not configured")
 	}
-	if s.log != nil && s.log.Broken() == nil {
-		return s.log, *s.set, nil
+	if s.dir.Log != nil && s.dir.Log.Broken() == nil {
+		return s.dir, *s.set, nil
 	}
 	l, err := s.openLog(ctx)
 	if err = s.judge(*s.set, opening, err); err != nil {
-		return nil, Settings{}, err
+		return none, Settings{}, err
 	}
-	s.log = l // a broken one may still be in use by its session
+	s.dir = l // a broken one may still be in use by its session
 	return l, *s.set, nil
 }
 
-func (s *Sink) openLog(ctx context.Context) (*dirlog.Log, error) {
+func (s *Sink) openLog(ctx context.Context) (merge.Directory, error) {
 	dir, err := s.dial(s.set.Dir, s.set.Create)
 	if err != nil {
-		return nil, sdk.Errorf(sdk.KindRetryable, "open directory "+s.set.Dir, "%w", err)
+		return merge.Directory{}, sdk.Errorf(sdk.KindRetryable, "open directory "+s.set.Dir, "%w", err)
 	}
-	l, err := dirlog.Open(ctx, dir)
+	open := merge.OpenRaw
+	if s.set.typed() {
+		open = merge.OpenTyped
+	}
+	l, err := open(ctx, dir)
 	if err != nil {
 		dir.Close()
 	}
@@ -99,12 +104,18 @@ func warnOfOldFiles(ctx context.Context, l *dirlog.Log) {
 func (s *Sink) Open(ctx context.Context, ses sdk.Session) (sdk.Writer, error) {
 	return s.sessions.Open(ctx, func() (*writer, error) {
 		s.distrustLog()
-		l, set, err := s.open(ctx)
+		dir, set, err := s.open(ctx)
 		if err != nil {
 			return nil, err
 		}
-		s.warned.Do(func() { warnOfOldFiles(ctx, l) })
-		return newWriter(l, set, ses, func(err error) error { return s.judge(set, writing, err) })
+		if !set.typed() {
+			s.warned.Do(func() { warnOfOldFiles(ctx, dir.Log) })
+		}
+		w, err := newWriter(ctx, dir, set, ses, func(err error) error { return s.judge(set, writing, err) })
+		if err != nil {
+			s.forget(dir.Log)
+		}
+		return w, err
 	})
 }
 
@@ -112,12 +123,15 @@ func (s *Sink) Open(ctx context.Context, ses sdk.Session) (sdk.Writer, error) {
 // directory may have been removed or mounted anew.
 func (s *Sink) distrustLog() {
 	w, ok := s.sessions.Newest()
-	if !ok || w.Err() == nil || errors.Is(w.Err(), sinkkit.ErrAborted) {
-		return
+	if ok && w.Err() != nil && !errors.Is(w.Err(), sinkkit.ErrAborted) {
+		s.forget(w.log)
 	}
+}
+
+func (s *Sink) forget(l *dirlog.Log) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.log == w.log {
-		s.log = nil
+	if s.dir.Log == l {
+		s.dir = merge.Directory{}
 	}
 }

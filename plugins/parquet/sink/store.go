@@ -17,6 +17,9 @@ var (
 
 // Acquire implements sdk.OffsetStore.
 func (s *Sink) Acquire(ctx context.Context, owner string, streams []sdk.Stream) ([]sdk.Acquired, error) {
+	if err := s.checkTables(ctx); err != nil {
+		return nil, err
+	}
 	return withLog(ctx, s, committing, func(l *dirlog.Log) ([]sdk.Acquired, error) { return l.Acquire(ctx, owner, streams) })
 }
 
@@ -149,5 +152,10 @@ func (s *Sink) complete(ctx context.Context, st *lanes.Store, c sdk.WindowComple
 // Prune implements sdk.RecoveryStore. Whole files are removed, and floors rise
 // as far as these reach.
 func (s *Sink) Prune(ctx context.Context, p []sdk.Prune, dryRun bool) ([]sdk.Pruned, error) {
-	return withLog(ctx, s, pruning, func(l *dirlog.Log) ([]sdk.Pruned, error) { return l.Prune(ctx, p, dryRun) })
+	return withLog(ctx, s, pruning, func(l *dirlog.Log) ([]sdk.Pruned, error) {
+		if s.settings().typed() {
+			return nil, errNotRaw
+		}
+		return l.Prune(ctx, p, dryRun)
+	})
 }

@@ -7,7 +7,8 @@ import (
 
 	"github.com/twg-io/twg/internal/faultpoint"
 	"github.com/twg-io/twg/plugins/parquet/dirlog"
-	"github.com/twg-io/twg/plugins/parquet/rawfile"
+	"github.com/twg-io/twg/plugins/parquet/merge"
+	"github.com/twg-io/twg/plugins/parquet/tablelog"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/sinkkit"
 )
@@ -18,8 +19,11 @@ import (
 // waits.
 type writer struct {
 	*sinkkit.Shell
-	log *dirlog.Log
-	opt rawfile.Options
+	log     *dirlog.Log
+	path    string
+	tables  *tablelog.Writer // nil: raw
+	newBody func() body
+	upkeep  *upkeep
 	// judge is told how each file ended, and decides whether an error is fatal.
 	judge func(error) error
 
@@ -29,26 +33,32 @@ type writer struct {
 	open    *file   // gets rows
 	queue   []*file // full; at most one
 	sealing *file
-	free    []*rawfile.Writer
 	timer   *sinkkit.Timer // of the open file
 	moved   chan struct{}  // closed, and replaced, when files leave the queue
 	closing bool           // no Write any more; the sealer ends once all is sealed
 }
 
-func newWriter(l *dirlog.Log, set Settings, ses sdk.Session, judge func(error) error) (*writer, error) {
+func newWriter(ctx context.Context, dir merge.Directory, set Settings, ses sdk.Session, judge func(error) error) (*writer, error) {
 	opt, err := set.rawOptions()
 	if err != nil {
 		return nil, err
 	}
 	limits := sinkkit.Limits{Rows: int64(set.MaxFileRows), Bytes: int64(set.MaxFileBytes), Age: set.MaxFileAge}
 	w := &writer{
-		log: l, opt: opt, judge: judge,
+		log: dir.Log, path: set.Dir, newBody: rawBodies(dir.Log, opt), upkeep: newUpkeep(ctx, dir, set, opt), judge: judge,
 		wake:  make(chan struct{}, 1),
 		timer: sinkkit.NewTimer(ses, limits),
 		moved: make(chan struct{}),
 	}
+	if set.typed() {
+		w.tables = dir.Tables.NewWriter(set.contracts, set.naming(), opt)
+		w.newBody = func() body { return typedBody{w.tables.Begin(), w.tables} }
+		if err := w.tables.Prepare(ctx); err != nil {
+			return nil, judge(err)
+		}
+	}
 	w.Shell = sinkkit.NewShell(ses, w.release)
-	w.Run(w.seal)
+	w.Run(w.upkeep.beside(w.seal))
 	return w, nil
 }
 
@@ -57,26 +67,29 @@ func (w *writer) Write(ctx context.Context, b *sdk.Batch) error {
 	if err := w.waitRoom(ctx); err != nil { // holds w.mu if there is room
 		return err
 	}
-	err := w.accept(b)
+	err := w.accept(ctx, b)
 	w.mu.Unlock()
 	if err != nil {
 		w.End(err)
-		return fmt.Errorf("write batch %d to %s: %w", b.Seq, w.log.Path(), err)
+		return fmt.Errorf("write batch %d to %s: %w", b.Seq, w.path, err)
 	}
 	return nil
 }
 
 // accept adds b to the open file, and hands that to the sealer if it is due.
-func (w *writer) accept(b *sdk.Batch) error {
-	if w.open == nil {
-		w.open = newFile()
+func (w *writer) accept(ctx context.Context, b *sdk.Batch) error {
+	if b.Typed != nil && b.Typed.Retry {
+		return w.retry(ctx, b)
 	}
-	if err := w.add(b); err != nil {
+	if w.open == nil {
+		w.open = newFile(w.newBody())
+	}
+	if err := w.add(ctx, b); err != nil {
 		w.drop() // before the sealer can take a file with half a batch
 		return w.judge(err)
 	}
 	faultpoint.Hit("write")
-	if rows, bytes := w.open.size(); w.timer.Add(b.Seq, rows, bytes) {
+	if rows, bytes := w.open.body.size(); w.timer.Add(b.Seq, rows, bytes) || w.open.body.Crowded() {
 		w.detach()
 	}
 	return nil

@@ -1,0 +1,87 @@
+package parts
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+
+	"github.com/twg-io/twg/plugins/parquet/footer"
+	"github.com/twg-io/twg/sdk"
+	"github.com/twg-io/twg/sdk/coverage"
+)
+
+// Entries are the parts, ascending. They must not be changed.
+func (x *Index) Entries() []*Entry {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	return x.entries
+}
+
+// Streams are those that some part holds positions of, sorted.
+func (x *Index) Streams() []sdk.Stream {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	return sortedStreams(x.pieces)
+}
+
+// Within returns the pieces of a stream in the intervals, ascending. Where two parts
+// have a position, the newer one counts.
+func (x *Index) Within(s sdk.Stream, intervals ...coverage.Interval) (out []Piece) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	for _, in := range intervals {
+		var taken coverage.Set
+		for _, p := range slices.Backward(x.pieces[s]) {
+			cut := coverage.Interval{From: max(p.From, in.From), Next: min(p.Next, in.Next)}
+			for _, i := range taken.Missing(cut) {
+				out = append(out, Piece{p.Part, i})
+			}
+			taken.AddHeld(cut)
+		}
+	}
+	slices.SortFunc(out, func(a, b Piece) int { return cmp.Compare(a.From, b.From) })
+	return out
+}
+
+// Open opens a part to read its rows, and verifies it the first time. After ErrGone
+// the next Reload or Extend finds out where the rows are now.
+func (x *Index) Open(p Part) (*File, error) {
+	open := x.Folder.Verified
+	if x.isSound(p) {
+		open = x.Folder.Open
+	}
+	file, err := open(p)
+	if err == nil && !x.confirm(p, file.Footer) {
+		file.Close()
+		file, err = nil, ErrGone
+	}
+	if errors.Is(err, ErrGone) {
+		x.forget(p)
+	}
+	return file, err
+}
+
+// confirm reports that p is the file that was indexed, and not that of a sleeper who
+// has linked its freed number.
+func (x *Index) confirm(p Part, f *footer.Footer) bool {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	e := x.known[p]
+	if e != nil {
+		e.sound = e.id == f.CommitID
+	}
+	return e != nil && e.sound
+}
+
+func (x *Index) forget(p Part) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	delete(x.known, p)
+	x.current = false
+}
+
+func (x *Index) isSound(p Part) bool {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	return x.known[p] != nil && x.known[p].sound
+}

@@ -1,0 +1,42 @@
+package sink
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/twg-io/twg/plugins/parquet/tablelog"
+	"github.com/twg-io/twg/sdk"
+)
+
+func (s Settings) typed() bool { return s.Mode != "" }
+
+func (s Settings) naming() tablelog.Naming { return tablelog.Naming(s.Table) }
+
+func (s Settings) checkTyped() (diags sdk.Diagnostics) {
+	problem := func(severity sdk.Severity, setting, summary, detail string) {
+		diags = append(diags, sdk.Diagnostic{Severity: severity, Path: []string{setting}, Summary: summary, Detail: detail})
+	}
+	switch err := s.naming().Check(s.contracts); {
+	case s.typed() && s.Mode != "append":
+		problem(sdk.SeverityError, "mode", "Unsupported mode", `Parquet files can only be added to. Set mode = "append", or use the postgres sink to upsert.`)
+	case !s.typed() && s.Table != "":
+		problem(sdk.SeverityError, "table", "Table without mode", `Raw records have no tables. Set mode = "append", or leave table out.`)
+	case err != nil:
+		problem(sdk.SeverityError, "table", "Invalid table name", err.Error())
+	}
+	for _, c := range s.contracts {
+		if i := slices.IndexFunc(c.Columns, hasNanoseconds); i >= 0 {
+			problem(sdk.SeverityWarning, "mode", "Not every reader has nanoseconds", fmt.Sprintf(
+				`Column %q of contract %q is stored exactly, but DuckDB cuts instants to microseconds, and Spark needs spark.sql.legacy.parquet.nanosAsLong. Use "timestamp" if microseconds will do.`, c.Columns[i].Name, c.Name))
+		}
+	}
+	return diags
+}
+
+func hasNanoseconds(c sdk.Column) bool {
+	t := c.Type
+	for t.Elem != nil {
+		t = *t.Elem
+	}
+	return t.Unit == sdk.Nanoseconds || slices.ContainsFunc(t.Fields, hasNanoseconds)
+}

@@ -1,0 +1,77 @@
+package tablefile
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/parquet-go/parquet-go"
+
+	"github.com/twg-io/twg/plugins/parquet/rawfile"
+)
+
+// Copy adds all rows of another file of the table. Columns that it lacks are null.
+func (w *Writer) Copy(ctx context.Context, r io.ReaderAt, size int64) error {
+	from, err := parquet.OpenFile(r, size, parquet.SkipBloomFilters(true), parquet.SkipPageIndex(true))
+	if err != nil {
+		return err
+	}
+	sources, err := w.match(from.Schema())
+	if err != nil {
+		return err
+	}
+	for i, rows := range from.RowGroups() {
+		if err := w.makeRoom(int(rows.NumRows()), from.Metadata().RowGroups[i].TotalByteSize); err != nil {
+			return err
+		}
+		if err := w.copyRowGroup(ctx, rows, sources); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// match returns, by the index of each leaf, that of the same column in a file.
+func (w *Writer) match(from *parquet.Schema) (map[int]int, error) {
+	sources := map[int]int{}
+	for i, path := range from.Columns() {
+		theirs, _ := from.Lookup(path...)
+		ours, ok := w.pq.Schema().Lookup(path...)
+		if !ok || ours.Node.Type().Kind() != theirs.Node.Type().Kind() {
+			return nil, fmt.Errorf("its column %q is not the table's", strings.Join(path, "."))
+		}
+		sources[ours.ColumnIndex] = i
+	}
+	return sources, nil
+}
+
+func (w *Writer) makeRoom(rows int, size int64) (err error) {
+	if w.groupRows+rows > w.opt.RowGroupRows || w.groupBytes+size > rawfile.RowGroupBytes {
+		err = w.EndRowGroup()
+	}
+	w.groupRows, w.groupBytes = w.groupRows+rows, w.groupBytes+size
+	return err
+}
+
+func (w *Writer) copyRowGroup(ctx context.Context, rows parquet.RowGroup, sources map[int]int) (err error) {
+	for i, l := range w.leaves {
+		if source, ok := sources[i]; ok {
+			err = rawfile.EachPage(ctx, rows.ColumnChunks()[source], l.write)
+		} else {
+			err = l.writeNulls(int(rows.NumRows()))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (l *leaf) writeNulls(rows int) (err error) {
+	nulls := make([]parquet.Value, min(rows, chunkRows))
+	for ; rows > 0 && err == nil; rows -= chunkRows {
+		err = l.write(nulls[:min(rows, chunkRows)])
+	}
+	return err
+}
