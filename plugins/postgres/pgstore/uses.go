@@ -10,7 +10,8 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// Use says where a target's rows of one topic and contract go.
+// Use says where a target's rows of one topic and contract go. An empty topic
+// stands for any.
 type Use struct {
 	Target, Topic, Contract, Schema string
 	// Tables are those of the rows, the refused records and the deleted keys.
@@ -76,10 +77,11 @@ func (st *Store) ForgetSQL(u Use) string {
 }
 
 // AdoptSQL is for a person who wants this target to go on from u's positions.
-func (st *Store) AdoptSQL(u Use) (sql string) {
-	for _, table := range []string{st.t.streams, st.uses()} {
-		sql += fmt.Sprintf("delete from %[1]s where target = %[2]s and topic = %[4]s; update %[1]s set target = %[2]s where target = %[3]s and topic = %[4]s; ",
-			table, Literal(st.target), Literal(u.Target), Literal(u.Topic))
+func (st *Store) AdoptSQL(u Use) string {
+	old := "target = " + Literal(u.Target)
+	if u.Topic != "" {
+		old += " and topic = " + Literal(u.Topic)
 	}
-	return "begin; " + sql + "commit;"
+	return fmt.Sprintf("begin; delete from %[1]s where target = %[2]s and topic in (select topic from %[1]s where %[3]s); update %[1]s set target = %[2]s where %[3]s; delete from %[4]s where %[3]s; commit;",
+		st.t.streams, Literal(st.target), old, st.uses())
 }

@@ -158,13 +158,22 @@ func TestTypedTablesByTopic(t *testing.T) {
 
 func TestTypedPositionsBelongToTheTableSetting(t *testing.T) {
 	r := newTypedRig(t, "append")
-	r.start(streamA).write(0, put(1, 1))
-	r.table = "{contract}"
-	r.query(r.refusesToStart("could be written twice"))
-	r.start(streamA).write(0, put(1, 1), put(2, 2))
-	r.want("select id from orders order by 1", "1 2")
+	for name, topics := range map[string][]string{"named topic": {"orders"}, "any topic": nil} {
+		r.sub(name, func(r *typedRig) {
+			prefix := r.table
+			r.table, r.contracts = prefix+"_a", []sdk.Contract{named("a", topics...)}
+			r.start(streamA).write(0, put(1, 1))
+			r.want("select count(*) from _twg.typed_tables where target = 'public.$T'", "1")
 
-	r.contracts = []sdk.Contract{named("other", "orders")}
-	r.query(r.refusesToStart("its own store_schema"))
-	r.start()
+			r.table = prefix + "_{contract}"
+			r.acquire(r.sink(), "two", streamA)
+			r.query(r.refusesToStart("could be written twice"))
+			r.start(streamA).write(0, put(1, 1), put(2, 2))
+			r.want("select id from "+prefix+"_a order by 1", "1 2")
+
+			r.contracts = []sdk.Contract{named("b", topics...)}
+			r.query(r.refusesToStart("its own store_schema"))
+			r.start()
+		})
+	}
 }

@@ -108,14 +108,16 @@ func TestTypedRetryWritesOnlyWhatIsNewest(t *testing.T) {
 		h.write(0, put(1, 1), put(2, 2), put(3, 3))
 		r.want(amounts, "1|10 3|3")
 	})
-	r.sub("refused under another contract", func(r *typedRig) {
-		r.table, r.contracts = "{contract}", []sdk.Contract{named("a"), named("b")}
-		h := r.start()
-		h.write(0, undecodable, del(1).of(1))
-		h = r.start()
-		h.retry(0, put(1, 1).of(1))
-		r.want("select id from b", "")
-	})
+	for pattern, table := range map[string]string{"{contract}": "b", "{topic}_{contract}": "orders_b"} {
+		r.sub("refused under another "+pattern, func(r *typedRig) {
+			r.table, r.contracts = pattern, []sdk.Contract{named("a"), named("b")}
+			h := r.start()
+			h.write(0, undecodable, del(1).of(1))
+			h = r.start()
+			h.retry(0, put(1, 1).of(1))
+			r.want("select id from "+table, "")
+		})
+	}
 }
 
 func TestTypedRetryWaitsForADeleteUnderWay(t *testing.T) {

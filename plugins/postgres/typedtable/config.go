@@ -27,6 +27,15 @@ func (c Config) contract(name string) *sdk.Contract {
 	return nil
 }
 
+// route leaves out a topic that neither names the table nor stands in the pipeline
+// file: there may be one for each of a source's files.
+func (c Config) route(topic, contract string) route {
+	if k := c.contract(contract); k != nil && !c.Pattern.byTopic() && !slices.Contains(k.Topics, topic) {
+		topic = ""
+	}
+	return route{topic, contract}
+}
+
 // routes are those that are known before a record has come.
 func (c Config) routes() (out []route) {
 	for _, k := range c.Contracts {

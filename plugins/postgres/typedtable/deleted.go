@@ -34,8 +34,10 @@ func keyID(text string) [16]byte {
 // awaitedSQL is true while a refused or skipped record may become a row of t.
 func (w *Writer) awaitedSQL(ctx context.Context, t *target) (sql string, err error) {
 	tables := []string{t.refused}
-	if w.cfg.Pattern.byContract() {
+	if p := w.cfg.Pattern; p.byContract() && p.byTopic() {
 		tables, err = w.store.RefusedTables(ctx, w.conn, t.stored)
+	} else if p.byContract() {
+		tables, err = w.store.RefusedTables(ctx, w.conn, "")
 	}
 	for _, name := range tables {
 		sql += "exists (select from " + name + ") or "

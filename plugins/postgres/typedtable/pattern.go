@@ -48,7 +48,7 @@ func (p Pattern) Resolve(ctx context.Context, conn *pgx.Conn) (Pattern, error) {
 	return p, err
 }
 
-// route is what decides a row's table. The topic is empty while none is known.
+// route is what decides a row's table. An empty topic stands for any.
 type route struct{ topic, contract string }
 
 func (r route) String() string {

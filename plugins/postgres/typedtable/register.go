@@ -36,21 +36,21 @@ func (w *Writer) checkNames(use, other pgstore.Use) error {
 	case use.Tables[0] != other.Tables[0],
 		use.Target == other.Target && w.cfg.contract(other.Contract) != nil && w.cfg.apart(ours, theirs):
 		return sdk.Errorf(sdk.KindFatal, "", "%w. If the first is no longer in use, run: %s", collision(use.Tables[shared], theirs, ours), w.store.ForgetSQL(other))
-	case use.Target != other.Target && use.Topic == other.Topic && use.Topic != "":
-		return sdk.Errorf(sdk.KindFatal, "", "what it holds of topic %q is recorded under table = %q, so rows could be written twice. Restore that setting, or stop all hosts and run: %s",
-			use.Topic, other.Target, w.store.AdoptSQL(other))
+	case use.Target != other.Target && (use.Topic == other.Topic || use.Topic == "" || other.Topic == ""):
+		return sdk.Errorf(sdk.KindFatal, "", "what it holds of %s is recorded under table = %q, so rows could be written twice. Restore that setting, or stop all hosts and run: %s",
+			theirs, other.Target, w.store.AdoptSQL(other))
 	}
 	return nil
 }
 
-// checkPositions finds another pipeline that has the same topic and the same
+// checkPositions finds another pipeline that may have the same topic, with the same
 // pattern: each would skip what the other has written into its own tables.
 func (w *Writer) checkPositions(use pgstore.Use, others []pgstore.Use) error {
 	others = slices.DeleteFunc(others, func(o pgstore.Use) bool { return o.Target != use.Target || o.Topic != use.Topic })
 	ours := slices.ContainsFunc(others, func(o pgstore.Use) bool { return w.cfg.contract(o.Contract) != nil })
-	if ours || len(others) == 0 || use.Topic == "" || !w.cfg.Pattern.byContract() {
+	if ours || len(others) == 0 || !w.cfg.Pattern.byContract() {
 		return nil
 	}
-	return sdk.Errorf(sdk.KindFatal, "", "the positions of topic %q under table = %q are those of contract %q. If that is another pipeline's, give this one its own store_schema. To go on from those positions, run: %s",
-		use.Topic, use.Target, others[0].Contract, w.store.ForgetSQL(others[0]))
+	return sdk.Errorf(sdk.KindFatal, "", "the positions under table = %q are those of %s. If that is another pipeline's, give this one its own store_schema. To go on from those positions, run: %s",
+		use.Target, route{use.Topic, others[0].Contract}, w.store.ForgetSQL(others[0]))
 }

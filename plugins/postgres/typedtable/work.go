@@ -49,7 +49,7 @@ func (w *Writer) gatherRows(ctx context.Context, k *work, p *Piece) error {
 	start := len(k.rows)
 	for _, values := range p.Tables {
 		if from, to := values.Within(p.Rows); from < to {
-			t, err := w.target(ctx, route{p.Stream.Topic, values.Contract.Name})
+			t, err := w.target(ctx, w.cfg.route(p.Stream.Topic, values.Contract.Name))
 			if err != nil {
 				return err
 			}
@@ -73,7 +73,7 @@ func (k *work) add(s *segment, from, to int) {
 
 func (w *Writer) gatherRefusals(ctx context.Context, k *work, p *Piece) error {
 	for _, r := range sinkkit.Refusals(p.Batch, p.Rows) {
-		t, err := w.target(ctx, route{p.Stream.Topic, cmp.Or(r.Contract, w.cfg.firstContract(p.Stream.Topic))})
+		t, err := w.target(ctx, w.cfg.route(p.Stream.Topic, cmp.Or(r.Contract, w.cfg.firstContract(p.Stream.Topic))))
 		if err != nil {
 			return err
 		}
