@@ -39,6 +39,10 @@ func (c *roleCheck) typedSink(s *Sink, caps *sdk.Capabilities) {
 		c.problem(s.place, "role", "This secondary cannot upsert", fmt.Sprintf(
 			"Sink %q must get each stream in order, so it has to know for certain what it holds: it needs the capabilities durable and own_coverage. Let it append, or choose another sink.", s.Name))
 	}
+	if caps.Upserts && s.Gates() && !caps.OffsetStore {
+		c.problem(s.place, "", "This sink cannot upsert while it gates", fmt.Sprintf(
+			"Sink %q must get each stream in order, and without the capability offset_store it cannot be told where a stream begins. Let it append, or choose another sink.", s.Name))
+	}
 	for _, used := range c.p.Contracts {
 		if k := c.p.file.Contract(used.Name); caps.Upserts && !k.doubtful && len(used.PrimaryKey) == 0 {
 			c.problem(k.place, "", "Upsert without a primary key", fmt.Sprintf(
