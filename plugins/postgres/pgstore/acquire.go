@@ -91,7 +91,8 @@ func (st *Store) bump(ctx context.Context, conn *pgx.Conn, owner string, streams
 			return err
 		}
 		var e epochs
-		for _, k := range streams {
+		issued := map[sdk.Stream]sdk.Acquired{}
+		for _, k := range distinct(streams) {
 			s, ok := found[k]
 			if !ok {
 				return fmt.Errorf("the row of stream %s has vanished", k)
@@ -99,7 +100,10 @@ func (st *Store) bump(ctx context.Context, conn *pgx.Conn, owner string, streams
 			a := sdk.Acquired{Stream: k, Epoch: sdk.Epoch{Number: s.epoch.Number + 1}, Previous: s.owner}
 			rand.Read(a.Epoch.Token[:]) // never fails
 			e.add(s.id, a.Epoch)
-			out = append(out, a)
+			issued[k] = a
+		}
+		for _, k := range streams {
+			out = append(out, issued[k])
 		}
 		_, err = tx.Exec(ctx, "update "+st.t.streams+" s set epoch = w.epoch, token = w.token, owner = $4 from unnest($1::uuid[], $2::bigint[], $3::uuid[]) w (id, epoch, token) where s.id = w.id",
 			e.ids, e.numbers, e.tokens, owner)

@@ -108,8 +108,8 @@ func (st *Store) register(ctx context.Context, tx pgx.Tx, session [16]byte, clai
 	states, fenced := map[Claim]*State{}, map[Claim]string{}
 	var ids []streamID
 	for _, c := range claims {
-		s, known := found[c.Stream]
-		if reason := fence(c.Stream, s, known, c.Epoch); reason != "" {
+		s := found[c.Stream]
+		if reason := fence(c.Stream, s, c.Epoch); reason != "" {
 			fenced[c] = reason
 			continue
 		}

@@ -119,27 +119,29 @@ func (st *Store) queue(b *pgx.Batch, c *Change) {
 	st.queueCursors(b, c)
 }
 
-// queueCheck queues the statement that fails unless every epoch is current and
-// every interval is there. The share lock makes an Acquire wait for the commit
-// or the commit see what it has issued.
+// queueCheck queues the statement that fails unless every epoch is current,
+// every interval is there and no row lies below a raw floor. The share lock makes
+// an Acquire wait for the commit or the commit see what it has issued.
 func (st *Store) queueCheck(b *pgx.Batch, changes []*Change) {
 	e := epochs{ids: []streamID{}} // not null, where there are none
 	covered := []streamID{}
-	var from, next []int64
+	var from, next, floors []int64
 	for _, c := range changes {
 		e.add(c.State.id, c.State.Epoch)
+		floors = append(floors, c.highestFloor())
 		for _, i := range c.written() {
 			covered, from, next = append(covered, c.State.id), append(from, i.From), append(next, i.Next)
 		}
 	}
-	b.Queue(st.t.expand(`with locked as materialized (select id, epoch, token from {streams} where id = any($1) order by id for share)
+	b.Queue(st.t.expand(`with locked as materialized (select id, epoch, token, raw_floor from {streams} where id = any($1) order by id for share)
 		select (case
 			when $9::boolean and (select count(*) from locked join unnest($1::uuid[], $2::bigint[], $3::uuid[]) w (id, epoch, token) using (id, epoch, token)) <> cardinality($1) then '`+wordFenced+`'
 			when (select count(*) from {coverage} c join unnest($4::uuid[], $5::bigint[], $6::bigint[]) w (stream, from_position, next_position) using (stream, from_position, next_position)
 				where c.lane = 'raw' and c.reason = '') <> cardinality($4) then '`+wordMoved+`'
+			when exists (select from locked join unnest($1::uuid[], $10::bigint[]) w (id, floor) using (id) where raw_floor > w.floor) then '`+wordMoved+`'
 			when pg_relation_filenode($7::oid::regclass)::bigint is distinct from nullif($8::bigint, 0) then '`+wordReplaced+`'
 			when current_setting('synchronous_commit') not in ('on', 'remote_apply') then '`+wordUnsynced+`'
-			else '1' end)::integer`), e.ids, e.numbers, e.tokens, covered, from, next, st.table.OID, st.table.File, useEpoch)
+			else '1' end)::integer`), e.ids, e.numbers, e.tokens, covered, from, next, st.table.OID, st.table.File, useEpoch, floors)
 }
 
 // epochs are epochs as arrays.

@@ -20,10 +20,10 @@ func (st *Store) CompleteWindow(ctx context.Context, conn *pgx.Conn, c sdk.Windo
 		if err != nil {
 			return err
 		}
-		if err := st.checkDone(ctx, tx, w, c); err != nil {
+		open, lost, err := st.remains(ctx, tx, w, c)
+		if err != nil {
 			return err
 		}
-		open, lost := remains(w.Window, c)
 		if err := st.replace(ctx, tx, w, open, lost); err != nil {
 			return err
 		}
@@ -51,62 +51,18 @@ func (st *Store) leased(ctx context.Context, tx pgx.Tx, c sdk.WindowCompletion) 
 	return w, err
 }
 
-// checkDone refuses a completion that would forget positions which raw holds
-// and the lane does not.
-func (st *Store) checkDone(ctx context.Context, q querier, w window, c sdk.WindowCompletion) error {
-	raw, err := st.lane(ctx, q, sdk.LaneRaw, []sdk.Stream{w.Stream})
-	if err != nil || raw[w.Stream] == nil {
-		return err
-	}
-	lane, err := st.lane(ctx, q, w.Lane, []sdk.Stream{w.Stream})
+// remains asks the ledger what a completion leaves of its window.
+func (st *Store) remains(ctx context.Context, q querier, w window, c sdk.WindowCompletion) (open, lost []coverage.Interval, err error) {
+	streams := []sdk.Stream{w.Stream}
+	raw, err := st.accounts(ctx, q, sdk.LaneRaw, streams)
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
-	var there coverage.Set
-	if l := lane[w.Stream]; l != nil {
-		there.Merge(l.Set)
-		for _, i := range l.SetAside {
-			there.AddHeld(i)
-		}
+	lane, err := st.accounts(ctx, q, w.Lane, streams)
+	if err != nil {
+		return nil, nil, err
 	}
-	for _, d := range c.Done {
-		for _, h := range raw[w.Stream].Set.HeldWithin(within(d, w.Window)) {
-			if holes := there.Holes(h); len(holes) > 0 {
-				return sdk.Errorf(sdk.KindRejected, "", "[%d,%d) of %s was said to be done and lane %s does not have it: record its coverage first", holes[0].From, holes[0].Next, w.Stream, w.Lane)
-			}
-		}
-	}
-	return nil
-}
-
-func within(i coverage.Interval, w sdk.Window) coverage.Interval {
-	return coverage.Interval{From: max(i.From, w.From), Next: min(i.Next, w.Next)}
-}
-
-// remains are what a completion leaves of a window: what is lost, and the hull
-// of the rest, or of each part of it between what is lost.
-func remains(w sdk.Window, c sdk.WindowCompletion) (open, lost []coverage.Interval) {
-	var gone, done coverage.Set
-	for _, d := range c.Done {
-		done.AddHeld(within(d, w))
-	}
-	for _, u := range c.Unrecoverable {
-		for _, i := range done.Missing(within(u, w)) {
-			gone.AddHeld(i)
-		}
-	}
-	var left coverage.Set
-	for _, i := range done.Missing(coverage.Interval{From: w.From, Next: w.Next}) {
-		for _, l := range gone.Missing(i) {
-			left.AddHeld(l)
-		}
-	}
-	for _, i := range gone.Missing(coverage.Interval{From: w.From, Next: w.Next}) {
-		if l := left.HeldWithin(i); len(l) > 0 {
-			open = append(open, coverage.Interval{From: l[0].From, Next: l[len(l)-1].Next})
-		}
-	}
-	return open, gone.Held()
+	return lane[w.Stream].Remains(w.Window, c, &raw[w.Stream].Set)
 }
 
 // replace puts what remains of a window in its place. The first part that is

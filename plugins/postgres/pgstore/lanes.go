@@ -44,7 +44,13 @@ func (st *Store) recordLane(ctx context.Context, tx pgx.Tx, lane string, records
 	b := &pgx.Batch{}
 	st.queueLane(b, lane, names, ids, sets)
 	st.queueFloors(b, lane, floors)
-	return tx.SendBatch(ctx, b).Close()
+	var lost []sdk.RecoveryWindow
+	st.queueUnrecoverable(b, lane, ids, &lost)
+	if err := tx.SendBatch(ctx, b).Close(); err != nil {
+		return err
+	}
+	_, err = st.withdraw(ctx, tx, lane, lost)
+	return err
 }
 
 // recorded finds the streams of records, making rows for those that have none,
@@ -63,11 +69,11 @@ func (st *Store) recorded(ctx context.Context, tx pgx.Tx, records []sdk.Coverage
 		return nil, err
 	}
 	for _, r := range records {
-		s, known := found[r.Stream]
+		s := found[r.Stream]
 		if r.Epoch.IsZero() {
 			continue
 		}
-		if reason := fence(r.Stream, s, known, r.Epoch); reason != "" {
+		if reason := fence(r.Stream, s, r.Epoch); reason != "" {
 			return nil, sdk.Errorf(sdk.KindFenced, "", "%s", reason)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -24,7 +25,7 @@ const (
 
 // ClaimWindow leases a window; nil: none is free.
 func (st *Store) ClaimWindow(ctx context.Context, conn *pgx.Conn, c sdk.WindowClaim) (*sdk.RecoveryWindow, error) {
-	which, args := free, []any{st.target, c.Lane, c.Holder, c.TTL.Microseconds()}
+	which, args := free, []any{st.target, c.Lane, strings.ToValidUTF8(c.Holder, "?"), c.TTL.Microseconds()}
 	if c.ID != 0 {
 		which, args = watched, append(args, int64(c.ID), int64(c.LeaseVersion))
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/twg-io/twg/internal/faultpoint"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
+	"github.com/twg-io/twg/sdk/ledger"
 )
 
 // PlanWindows inserts the windows that overlap none of their stream. Planners of
@@ -32,7 +33,7 @@ func (st *Store) PlanWindows(ctx context.Context, conn *pgx.Conn, lane string, w
 }
 
 func (st *Store) plan(ctx context.Context, tx pgx.Tx, lane string, ws []sdk.RecoveryWindow) ([]sdk.RecoveryWindow, error) {
-	if err := checkPlan(lane, ws); err != nil || len(ws) == 0 {
+	if err := ledger.CheckPlan(lane, ws); err != nil || len(ws) == 0 {
 		return nil, err
 	}
 	var streams []sdk.Stream
@@ -50,31 +51,20 @@ func (st *Store) plan(ctx context.Context, tx pgx.Tx, lane string, ws []sdk.Reco
 	if err != nil {
 		return nil, err
 	}
+	withdrawn, err := st.withdrawal(ctx, tx, lane, ws)
+	if err != nil {
+		return nil, err
+	}
 	var fresh []sdk.RecoveryWindow
 	for _, w := range ws {
 		set, i := taken[found[w.Stream].id], coverage.Interval{From: w.From, Next: w.Next}
-		if len(set.HeldWithin(i)) > 0 {
+		if len(set.HeldWithin(i)) > 0 || withdrawn(w) {
 			continue
 		}
 		set.AddHeld(i)
 		fresh = append(fresh, sdk.RecoveryWindow{Lane: lane, Window: w.Window, State: w.State, RetrySetAside: w.RetrySetAside})
 	}
 	return fresh, st.insertWindows(ctx, tx, lane, found, fresh)
-}
-
-func checkPlan(lane string, ws []sdk.RecoveryWindow) error {
-	if lane == sdk.LaneRaw {
-		return sdk.Errorf(sdk.KindRejected, "", "lane raw is what windows are read from")
-	}
-	for _, w := range ws {
-		switch {
-		case w.From < 0 || w.Next <= w.From || w.Next > sdk.MaxPosition:
-			return sdk.Errorf(sdk.KindRejected, "", "window [%d,%d) of %s holds no position", w.From, w.Next, w.Stream)
-		case w.State != sdk.WindowOpen && w.State != sdk.WindowUnrecoverable:
-			return sdk.Errorf(sdk.KindRejected, "", "window [%d,%d) of %s cannot begin as %s", w.From, w.Next, w.Stream, w.State)
-		}
-	}
-	return nil
 }
 
 // planLock is the first half of the key of a planner's lock; the other half is

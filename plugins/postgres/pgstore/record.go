@@ -8,12 +8,16 @@ import (
 
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
+	"github.com/twg-io/twg/sdk/ledger"
 )
 
 // Record adds intervals to a lane, all or none: to raw under the streams'
 // epochs, to another lane whoever says it. A void takes only what is neither
 // held nor void yet.
 func (st *Store) Record(ctx context.Context, conn *pgx.Conn, lane string, records []sdk.CoverageRecord) error {
+	if err := ledger.CheckRecords(lane, records); err != nil {
+		return fmt.Errorf("record coverage of lane %s: %w", lane, err)
+	}
 	record := st.recordRaw
 	if lane != sdk.LaneRaw {
 		record = func(ctx context.Context, tx pgx.Tx, records []sdk.CoverageRecord) error {
@@ -33,9 +37,6 @@ func (st *Store) Record(ctx context.Context, conn *pgx.Conn, lane string, record
 func (st *Store) recordRaw(ctx context.Context, tx pgx.Tx, records []sdk.CoverageRecord) error {
 	var streams []sdk.Stream
 	for _, r := range records {
-		if len(r.SetAside)+len(r.Lost) > 0 || r.LiveFloor != 0 {
-			return sdk.Errorf(sdk.KindRejected, "", "stream %s: lane raw has no set-aside positions and no live floor, and loses nothing", r.Stream)
-		}
 		streams = append(streams, r.Stream)
 	}
 	if err := st.ensure(ctx, tx, distinct(streams)); err != nil {
@@ -46,8 +47,8 @@ func (st *Store) recordRaw(ctx context.Context, tx pgx.Tx, records []sdk.Coverag
 		return err
 	}
 	for _, r := range records {
-		s, known := found[r.Stream]
-		if reason := fence(r.Stream, s, known, r.Epoch); reason != "" {
+		s := found[r.Stream]
+		if reason := fence(r.Stream, s, r.Epoch); reason != "" {
 			return sdk.Errorf(sdk.KindFenced, "", "%s", reason)
 		}
 	}

@@ -95,6 +95,15 @@ func (c *Change) written() []coverage.Interval {
 	return out
 }
 
+// highestFloor is how far the raw floor may have risen since the stream was
+// claimed. Rows below it would be neither replayed nor pruned.
+func (c *Change) highestFloor() int64 {
+	if c.Add == nil || len(c.Add.Held()) == 0 {
+		return sdk.MaxPosition
+	}
+	return max(c.State.floor, c.Add.Held()[0].From)
+}
+
 // Apply notes that the change was committed.
 func (c *Change) Apply() {
 	if c.State.Own {

@@ -8,12 +8,12 @@ package pgstore
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/twg-io/twg/plugins/postgres/copyrow"
 	"github.com/twg-io/twg/sdk"
+	"github.com/twg-io/twg/sdk/ledger"
 )
 
 // Store is the tables in one schema, for one raw table.
@@ -126,16 +126,10 @@ func distinct(streams []sdk.Stream) []sdk.Stream {
 }
 
 // fence says why epoch e is not the one of a stream's row; empty: it is.
-func fence(k sdk.Stream, s stream, known bool, e sdk.Epoch) string {
-	switch {
-	case s.epoch == e, !useEpoch:
-		return ""
-	case e.IsZero():
-		return fmt.Sprintf("%s was acquired by %q (epoch %d) and the write has no epoch", k, s.owner, s.epoch.Number)
-	case !known || s.epoch.IsZero():
-		return fmt.Sprintf("the write has epoch %d of %s, which this database never issued", e.Number, k)
-	case s.epoch.Number == e.Number:
-		return fmt.Sprintf("%s was acquired by %q under the same number, %d, as this write's: the database was restored meanwhile", k, s.owner, e.Number)
+func fence(k sdk.Stream, s stream, e sdk.Epoch) string {
+	raw := ledger.Account{Key: ledger.RawKey(k), Epoch: s.epoch, Owner: s.owner}
+	if err := raw.Fence(e); err != nil && useEpoch {
+		return err.Error()
 	}
-	return fmt.Sprintf("%s was acquired by %q (epoch %d); the write has epoch %d", k, s.owner, s.epoch.Number, e.Number)
+	return ""
 }
