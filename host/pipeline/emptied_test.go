@@ -9,14 +9,14 @@ import (
 
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
+	"github.com/twg-io/twg/sdk/ledger"
 )
 
 // empty is what somebody does who removes the sink's directory.
 func (s *fakeStore) empty() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	fresh := newStore()
-	s.rows, s.cov, s.epochs = fresh.rows, fresh.cov, fresh.epochs
+	s.rows, s.ledger = newStore().rows, ledger.State{}
 }
 
 // INV1: the sink is emptied while the pipeline runs, behind positions that it
@@ -60,11 +60,7 @@ func TestSinkEmptiedWhileRunning(t *testing.T) {
 func (s *fakeStore) rewind(k sdk.Stream, at int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	cov := &coverage.Set{}
-	for _, i := range s.set(k).HeldWithin(coverage.Interval{Next: at}) {
-		cov.AddHeld(i)
-	}
-	s.cov[k] = cov
+	s.book(k, ledger.Delta{Lost: []coverage.Interval{{From: at, Next: sdk.MaxPosition}}})
 	for pos := range s.rows[k] {
 		if pos >= at {
 			delete(s.rows[k], pos)

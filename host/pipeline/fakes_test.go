@@ -2,6 +2,7 @@ package pipeline
 
 import (
 	"context"
+	"crypto/rand"
 	"fmt"
 	"io"
 	"log/slog"
@@ -13,6 +14,7 @@ import (
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
 	"github.com/twg-io/twg/sdk/frame"
+	"github.com/twg-io/twg/sdk/ledger"
 )
 
 // fakeTopic is a source's server: streams of numbered records and committed
@@ -237,47 +239,61 @@ func (r *fakeReader) Close(context.Context) error {
 type fakeStore struct {
 	mu     sync.Mutex
 	rows   map[sdk.Stream]map[int64]int // how often each position was written
-	cov    map[sdk.Stream]*coverage.Set
-	epochs map[sdk.Stream]sdk.Epoch
+	ledger ledger.State
 }
 
 func newStore() *fakeStore {
-	return &fakeStore{rows: map[sdk.Stream]map[int64]int{}, cov: map[sdk.Stream]*coverage.Set{}, epochs: map[sdk.Stream]sdk.Epoch{}}
+	return &fakeStore{rows: map[sdk.Stream]map[int64]int{}}
 }
 
-func (s *fakeStore) set(k sdk.Stream) *coverage.Set {
-	if s.cov[k] == nil {
-		s.cov[k] = &coverage.Set{}
+// raw, book and update need the lock, if anything else runs.
+func (s *fakeStore) raw(k sdk.Stream) *ledger.Account { return s.ledger.Account(ledger.RawKey(k)) }
+
+func (s *fakeStore) set(k sdk.Stream) *coverage.Set { return s.raw(k).Set.Clone() }
+
+func (s *fakeStore) book(k sdk.Stream, d ledger.Delta) {
+	d.Key = ledger.RawKey(k)
+	s.ledger.Apply(ledger.Change{Deltas: []ledger.Delta{d}})
+}
+
+func (s *fakeStore) hold(k sdk.Stream, held ...coverage.Interval) {
+	s.book(k, ledger.Delta{Held: held})
+}
+
+func (s *fakeStore) update(f func(*ledger.Tx) error) error {
+	tx := s.ledger.Begin(ledger.Env{Random: rand.Read})
+	err := f(tx)
+	if err == nil {
+		s.ledger.Apply(tx.Change())
 	}
-	return s.cov[k]
+	return err
 }
 
 // write makes a batch's new rows durable, unless a span is fenced.
 func (s *fakeStore) write(b *sdk.Batch) sdk.OutcomeKind {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, sp := range b.Spans {
-		if sp.Epoch != s.epochs[sp.Stream] {
-			return sdk.Fenced
-		}
+	var receipts []sdk.Receipt
+	if s.update(func(tx *ledger.Tx) (err error) { receipts, err = tx.Write([]*sdk.Batch{b}, s.insert); return err }) != nil {
+		return sdk.Retryable
 	}
-	for _, rr := range b.RowRanges() {
-		for i := rr.From; i < rr.To; i++ {
+	if slices.ContainsFunc(receipts[0].Outcomes, func(o sdk.Outcome) bool { return o.Kind == sdk.Fenced }) {
+		return sdk.Fenced
+	}
+	return sdk.Durable
+}
+
+func (s *fakeStore) insert(b *sdk.Batch, rows []sdk.RowRange) error {
+	for _, r := range rows {
+		for i := r.From; i < r.To; i++ {
 			k := b.Frame.Stream(b.Frame.StreamIndex(i))
-			pos := b.Frame.Position(i)
-			if len(s.set(k).HeldWithin(coverage.Interval{From: pos, Next: pos + 1})) > 0 {
-				continue
-			}
 			if s.rows[k] == nil {
 				s.rows[k] = map[int64]int{}
 			}
-			s.rows[k][pos]++
+			s.rows[k][b.Frame.Position(i)]++
 		}
 	}
-	for _, sp := range b.Spans {
-		s.set(sp.Stream).AddHeld(coverage.Interval{From: sp.From, Next: sp.Next})
-	}
-	return sdk.Durable
+	return nil
 }
 
 // fakeSink writes into a fakeStore. script may answer a batch in another way.
@@ -314,11 +330,8 @@ func (s *fakeSink) Open(_ context.Context, ses sdk.Session) (sdk.Writer, error) 
 func (s *fakeSink) Acquire(_ context.Context, _ string, ks []sdk.Stream) (out []sdk.Acquired, _ error) {
 	s.store.mu.Lock()
 	defer s.store.mu.Unlock()
-	for _, k := range ks {
-		e := s.store.epochs[k]
-		e.Number++
-		s.store.epochs[k] = e
-		out = append(out, sdk.Acquired{Stream: k, Epoch: e})
+	if err := s.store.update(func(tx *ledger.Tx) (err error) { out, err = tx.Acquire("", ks); return err }); err != nil {
+		return nil, err
 	}
 	if s.onAcquired != nil {
 		if err := s.onAcquired(); err != nil {
@@ -332,28 +345,20 @@ func (s *fakeSink) Coverage(_ context.Context, _ string, ks []sdk.Stream) (out [
 	s.store.mu.Lock()
 	defer s.store.mu.Unlock()
 	for _, k := range ks {
-		out = append(out, sdk.StreamCoverage{Stream: k, Set: s.store.set(k).Clone()})
+		out = append(out, sdk.StreamCoverage{Stream: k, Set: s.store.set(k)})
 	}
 	return out, nil
 }
 
 func (s *fakeSink) Cursors(context.Context, []sdk.Stream) ([]sdk.Cursor, error) { return nil, nil }
 
-func (s *fakeSink) Record(_ context.Context, _ string, rs []sdk.CoverageRecord) error {
+func (s *fakeSink) Record(_ context.Context, lane string, rs []sdk.CoverageRecord) error {
 	s.store.mu.Lock()
 	defer s.store.mu.Unlock()
 	if s.onRecord != nil {
 		s.onRecord()
 	}
-	for _, r := range rs {
-		if r.Epoch != s.store.epochs[r.Stream] {
-			return sdk.Errorf(sdk.KindFenced, "record", "stale epoch")
-		}
-		for _, v := range r.Void {
-			s.store.set(r.Stream).AddVoid(v)
-		}
-	}
-	return nil
+	return s.store.update(func(tx *ledger.Tx) error { return tx.Record(lane, rs) })
 }
 
 type fakeWriter struct {

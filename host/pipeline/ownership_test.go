@@ -11,6 +11,7 @@ import (
 
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
+	"github.com/twg-io/twg/sdk/ledger"
 )
 
 // ownedSource is a fakeSource whose calls a test may refuse, and whose commits
@@ -83,7 +84,7 @@ var errGone = sdk.Errorf(sdk.KindFenced, "commit", "the group has not assigned i
 func TestFencedBeforeTheFirstCommitProves(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		topic, sink := newTopic(1, 30), &fakeSink{store: newStore()}
-		sink.store.set(part(0)).AddHeld(coverage.Interval{From: 0, Next: 10})
+		sink.store.hold(part(0), coverage.Interval{From: 0, Next: 10})
 		topic.committed[part(0)] = 10 // nothing is to be committed at the start
 		sink.script = func(_ *fakeWriter, _ *sdk.Batch) bool {
 			if sink.batch == 1 {
@@ -96,7 +97,7 @@ func TestFencedBeforeTheFirstCommitProves(t *testing.T) {
 		if err := runFor(t, cfg, time.Minute); err != nil {
 			t.Error(err)
 		}
-		if n := sink.store.epochs[part(0)].Number; n != 2 {
+		if n := sink.store.raw(part(0)).Epoch.Number; n != 2 {
 			t.Errorf("epoch %d: the zombie acquired again", n)
 		}
 	})
@@ -119,7 +120,7 @@ func TestRetriesOfAStartKeepTheirEpochs(t *testing.T) {
 			t.Fatal(err)
 		}
 		wantAll(t, topic, sink.store)
-		if n := sink.store.epochs[part(0)].Number; n != 1 || tries != 5 {
+		if n := sink.store.raw(part(0)).Epoch.Number; n != 1 || tries != 5 {
 			t.Errorf("epoch %d after %d tries, want 1 after 5", n, tries)
 		}
 	})
@@ -146,7 +147,7 @@ func TestStartOfWhatIsLeft(t *testing.T) {
 			t.Errorf("committed %v, %d rows of what was revoked", topic.committed, len(sink.store.rows[part(1)]))
 		}
 		for i := range 3 {
-			if n := sink.store.epochs[part(i)].Number; n != 1 {
+			if n := sink.store.raw(part(i)).Epoch.Number; n != 1 {
 				t.Errorf("%s has epoch %d, want 1", part(i), n)
 			}
 		}
@@ -158,7 +159,7 @@ func TestStartOfWhatIsLeft(t *testing.T) {
 func TestGapWhoseVoidIsFenced(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		topic, sink := newTopic(1, 30), &fakeSink{store: newStore()}
-		sink.store.set(part(0)).AddHeld(coverage.Interval{From: 0, Next: 10})
+		sink.store.hold(part(0), coverage.Interval{From: 0, Next: 10})
 		topic.starts[part(0)], topic.committed[part(0)] = 20, 10
 		cfg := config(topic, sink)
 		cfg.OnGap = GapContinue
@@ -173,9 +174,9 @@ func TestGapWhoseVoidIsFenced(t *testing.T) {
 		records := 0
 		sink.onRecord = func() {
 			if records++; records == 1 {
-				e := sink.store.epochs[part(0)]
+				e := sink.store.raw(part(0)).Epoch
 				e.Number++
-				sink.store.epochs[part(0)] = e
+				sink.store.book(part(0), ledger.Delta{Epoch: e})
 			}
 		}
 		if _, err := run(t, cfg); err != nil {

@@ -220,7 +220,7 @@ func TestGapPolicy(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				topic, sink := newTopic(1, 30), &fakeSink{store: newStore()}
-				sink.store.set(part(0)).AddHeld(coverage.Interval{From: 0, Next: 10})
+				sink.store.hold(part(0), coverage.Interval{From: 0, Next: 10})
 				topic.starts[part(0)], topic.committed[part(0)] = 20, 10
 				cfg := config(topic, sink)
 				cfg.OnGap = policy

@@ -13,6 +13,7 @@ import (
 
 	"github.com/twg-io/twg/plugins/parquet/disk"
 	"github.com/twg-io/twg/sdk"
+	"github.com/twg-io/twg/sdk/ledger"
 )
 
 // sim is a world in which hosts of all roles live: a broker that prunes what
@@ -42,15 +43,18 @@ type sim struct {
 	hosts   []*simHost // that live
 	begun   int
 	topics  int
-	mem     *disk.Mem  // where the store is the real one; nil: the world's own
-	lake    *simLake   // where the sink is the real one
-	procs   []*simHost // those that have it open
-	lanes   []*simLane // all that ever were
-	wanted  []*simLane // in the configuration now
-	rawDown time.Time  // until then
+	mem     *disk.Mem           // where the store is the real one; nil: the world's own
+	lake    *simLake            // where the sink is the real one
+	procs   []*simHost          // those that have it open
+	lanes   []*simLane          // all that ever were
+	wanted  []*simLane          // in the configuration now
+	rawDown time.Time           // until then
+	ledger  ledger.State        // raw's store
+	leases  map[uint64]simLease // by window
 	// unnamed: the broker knows no incarnations, yet.
-	unnamed bool
-	backup  map[*simStream]simStream // of raw
+	unnamed      bool
+	backup       map[*simStream]simStream // of raw
+	ledgerBackup ledger.Change
 	// restores is how often raw was put back to it, or emptied.
 	restores int
 	// clock is how far the store's is ahead; noClock: it has none.
@@ -87,7 +91,7 @@ type simPlan struct {
 }
 
 func emptySim(t *testing.T, x simPlan) *sim {
-	return &sim{t: t, simPlan: x, dice: map[string]*rand.Rand{}, did: map[string]int{}, began: time.Now(), byKey: map[sdk.Stream]*simStream{}}
+	return &sim{t: t, simPlan: x, dice: map[string]*rand.Rand{}, did: map[string]int{}, began: time.Now(), leases: map[uint64]simLease{}, byKey: map[sdk.Stream]*simStream{}}
 }
 
 func newSim(t *testing.T, x simPlan) *sim {

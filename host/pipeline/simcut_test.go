@@ -11,6 +11,7 @@ import (
 
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
+	"github.com/twg-io/twg/sdk/ledger"
 )
 
 // This file is for worlds whose logs are cut and filled anew, whose broker may
@@ -52,7 +53,7 @@ func (s *sim) nameTopics() {
 // backUpRaw saves what raw has. The lock is held.
 func (s *sim) backUpRaw() {
 	s.step("raw backed up", "raw", nil, 0, 0)
-	s.backup = map[*simStream]simStream{}
+	s.backup, s.ledgerBackup = map[*simStream]simStream{}, s.ledger.Snapshot()
 	for _, p := range s.streams {
 		s.backup[p] = p.copied()
 	}
@@ -60,7 +61,7 @@ func (s *sim) backUpRaw() {
 
 func (p *simStream) copied() simStream {
 	out := *p
-	out.rows, out.cov, out.wrote, out.cursors = slices.Clone(p.rows), *p.cov.Clone(), maps.Clone(p.wrote), slices.Clip(p.cursors)
+	out.rows, out.cov, out.wrote = slices.Clone(p.rows), *p.cov.Clone(), maps.Clone(p.wrote)
 	return out
 }
 
@@ -72,6 +73,10 @@ func (s *sim) restoreRaw() {
 	}
 	s.step("raw restored", "raw", nil, int64(len(s.backup)), 0)
 	s.restores, s.undo = s.restores+1, nil
+	s.ledger = ledger.State{}
+	if len(s.backup) > 0 {
+		s.ledger.Apply(s.ledgerBackup)
+	}
 	for _, p := range s.streams {
 		old, ok := s.backup[p]
 		if !ok {
@@ -129,19 +134,9 @@ func (x *simRun) cursors(sp sdk.Span) (out []sdk.Cursor) {
 func (p *simStream) note(cs []sdk.Cursor, from, next int64) {
 	for _, c := range cs {
 		if c.Stream == p.key && from <= c.Position && c.Position < next {
-			p.cursors = append(slices.Clip(p.cursors), c)
+			p.book(ledger.Delta{Cursors: []sdk.Cursor{c}})
 		}
 	}
-}
-
-// newest is the cursor that a start is given, if there is one. The lock is held.
-func (p *simStream) newest() (out []sdk.Cursor) {
-	for _, c := range p.cursors {
-		if c.Position <= p.cov.FirstHole() && (out == nil || c.Position >= out[0].Position) {
-			out = []sdk.Cursor{c}
-		}
-	}
-	return out
 }
 
 // compare checks that no record is taken for another that raw has at its

@@ -2,9 +2,7 @@ package pipeline
 
 import (
 	"context"
-	"fmt"
 	"slices"
-	"time"
 
 	"github.com/twg-io/twg/plugins/parquet/disk"
 	"github.com/twg-io/twg/plugins/parquet/sink"
@@ -14,8 +12,8 @@ import (
 
 // This file is for worlds whose store is the real one of a Parquet directory,
 // on a disk that loses what was not synced: epochs, coverage, voids, floors,
-// windows and leases are the product's. What the model has beside it follows
-// the answers, and has to agree. A loss of power takes all hosts with it.
+// windows and leases are the product's. The world's ledger gets the same
+// calls, and has to agree. A loss of power takes all hosts with it.
 
 // simProcess is a host's process as the directory sees it.
 type simProcess struct {
@@ -57,40 +55,12 @@ func (s *sim) agree(lane string, c sdk.StreamCoverage) {
 	p := s.byKey[c.Stream]
 	held, aside := p.cov.Held(), []coverage.Interval(nil)
 	if l := s.lane(lane); l != nil {
-		held, aside = l.part(p).held.Held(), l.part(p).setAside()
+		held, aside = l.part(p).Set.Held(), l.part(p).SetAside()
 	} else if got, want := c.Set.FirstHole(), p.cov.FirstHole(); got != want {
 		s.wrong("INV8: the store's first hole of %s is %d, it should be %d", p.name, got, want)
 	}
 	if !slices.Equal(c.Set.Held(), held) || !slices.Equal(c.SetAside, aside) {
 		s.wrong("INV8: the store has %v (refused: %v) of %s in lane %s, it should have %v (%v)", c.Set.Held(), c.SetAside, p.name, lane, held, aside)
-	}
-}
-
-// follow makes the model's windows of a lane those of the store. Unless one was
-// just completed, of which a prefix or several pieces may be left, they are
-// (strict). The lock is held.
-func (s *sim) follow(h *simHost, l *simLane, strict bool) {
-	ws, err := h.disk().Windows(context.Background(), l.name)
-	if err != nil {
-		s.wrong("windows of lane %s: %v", l.name, err)
-	}
-	old := make(map[uint64]*simWindow, len(l.windows)) // there may be thousands
-	for _, o := range l.windows {
-		old[o.ID] = o
-	}
-	l.windows = nil
-	for _, w := range ws {
-		x := &simWindow{RecoveryWindow: w, lane: l, changed: time.Now(), fence: w.Fence}
-		if o := old[w.ID]; o != nil {
-			x.changed = o.changed
-			if strict && (o.Fence != w.Fence || o.State != w.State || o.From != w.From || o.Next != w.Next) {
-				s.wrong("the store has window %+v, it should be %+v", w, o.RecoveryWindow)
-			}
-		}
-		l.windows = append(l.windows, x)
-	}
-	if strict && len(l.windows) != len(old) {
-		s.wrong("the store of lane %s has %d windows, it should have %d", l.name, len(l.windows), len(old))
 	}
 }
 
@@ -131,37 +101,12 @@ func (s *sim) lookAtStore() {
 		}
 		floors, err := p.Floors(context.Background(), lane, keys)
 		for i, f := range floors {
-			if l := s.lane(lane); l != nil && f.Live != l.part(s.streams[i]).floor {
-				s.wrong("INV8: the live floor of lane %s is %d of %s, it should be %d", lane, f.Live, s.streams[i].name, l.part(s.streams[i]).floor)
+			if l := s.lane(lane); l != nil && f.Live != l.part(s.streams[i]).Floor {
+				s.wrong("INV8: the live floor of lane %s is %d of %s, it should be %d", lane, f.Live, s.streams[i].name, l.part(s.streams[i]).Floor)
 			}
 		}
 		if err != nil {
 			s.wrong("floors: %v", err)
 		}
 	}
-}
-
-// realClaim claims in the store, and has the model follow. The lock is held.
-func (r simRaw) realClaim(c sdk.WindowClaim) (*sdk.RecoveryWindow, error) {
-	s := r.h.s
-	w, err := r.h.disk().ClaimWindow(context.Background(), c)
-	if err != nil {
-		s.step("claim refused", r.h.name, nil, 0, 0)
-		return nil, err
-	}
-	if w == nil {
-		return nil, nil
-	}
-	l := s.lane(c.Lane)
-	i := slices.IndexFunc(l.windows, func(x *simWindow) bool { return x.ID == w.ID })
-	if i < 0 {
-		return nil, fmt.Errorf("a window that was never planned: %+v", w)
-	}
-	x := l.windows[i]
-	s.claim(r.h.name, x, c)
-	if x.Fence != w.Fence {
-		s.wrong("INV6: the fence is %d, it should be %d", w.Fence, x.Fence)
-	}
-	x.LeaseVersion = w.LeaseVersion
-	return w, nil
 }

@@ -138,7 +138,7 @@ func (s *sim) hopeless(what string, more func()) {
 // known is what recovery sees of a stream in a lane. The lock is held.
 func (s *sim) known(l *simLane, p *simStream) recovery.Known {
 	part := l.part(p)
-	return recovery.Known{Stream: p.key, Raw: p.rawCoverage(), Lane: &part.held, SetAside: part.setAside(), Floors: sdk.Floors{Live: part.floor, Raw: p.rawFloor}}
+	return recovery.Known{Stream: p.key, Raw: &p.raw().Set, Lane: &part.Set, SetAside: part.SetAside(), Floors: sdk.Floors{Live: part.Floor, Raw: p.raw().Floor}}
 }
 
 // lacking counts what raw has and a secondary lacks: below the live floors, or
@@ -176,8 +176,8 @@ func (s *sim) aside(l *simLane) (n int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, p := range s.streams {
-		for _, i := range l.part(p).setAside() {
-			if i.Next > p.rawFloor {
+		for _, i := range l.part(p).SetAside() {
+			if i.Next > p.raw().Floor {
 				n++
 			}
 		}
@@ -187,7 +187,7 @@ func (s *sim) aside(l *simLane) (n int) {
 
 func (s *sim) windowsLeft() (n int64) {
 	for _, l := range s.wanted {
-		for _, x := range l.windows {
+		for _, x := range s.tx().Windows(l.name) {
 			if x.State != sdk.WindowUnrecoverable {
 				n++
 			}
@@ -211,12 +211,12 @@ func (s *sim) laneStanding() {
 			k := s.known(l, p)
 			k.Floors.Live = p.reachable()
 			if m := k.Missing(recovery.Options{}); len(m) > 0 {
-				s.wrong("lane %s lacks %v of %s (deleted %v), live floor %d, raw's hole %d", l.name, m, p.name, p.deleted, l.part(p).floor, p.cov.FirstHole())
+				s.wrong("lane %s lacks %v of %s (deleted %v), live floor %d, raw's hole %d", l.name, m, p.name, p.deleted, l.part(p).Floor, p.cov.FirstHole())
 			}
 		}
-		for _, x := range l.windows {
+		for _, x := range s.tx().Windows(l.name) {
 			if x.State != sdk.WindowUnrecoverable {
-				s.wrong("a window is left: %+v, changed %v ago", x.RecoveryWindow, time.Since(x.changed))
+				s.wrong("a window is left: %+v, changed %v ago", x, time.Since(s.leases[x.ID].changed))
 			}
 		}
 	}
@@ -231,7 +231,7 @@ func (s *sim) command(l *simLane, retry bool) {
 	c := s.recovery(h.name + "/config")
 	var orphans []*simStream
 	for _, p := range s.streams {
-		if s.calm && p.deleted && l.part(p).floor < p.cov.FirstHole() {
+		if s.calm && p.deleted && l.part(p).Floor < p.cov.FirstHole() {
 			orphans = append(orphans, p)
 		}
 	}
@@ -326,7 +326,7 @@ func (s *sim) judgeLane(l *simLane, p *simStream) {
 	}
 	for _, i := range k.SetAside {
 		for pos := i.From; pos < i.Next; pos++ {
-			if p.poisoned(pos) && (!s.healed || pos < p.rawFloor) { // or pruned, and so refused for ever
+			if p.poisoned(pos) && (!s.healed || pos < p.raw().Floor) { // or pruned, and so refused for ever
 				excused.AddHeld(coverage.Interval{From: pos, Next: pos + 1})
 			}
 		}

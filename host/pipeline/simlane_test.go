@@ -9,15 +9,13 @@ import (
 	"time"
 
 	"github.com/twg-io/twg/sdk"
-	"github.com/twg-io/twg/sdk/coverage"
+	"github.com/twg-io/twg/sdk/ledger"
 )
 
-// simLane is a secondary under a name, and what raw's store knows of it.
+// simLane is a secondary under a name.
 type simLane struct {
-	name    string
-	target  *simTarget
-	parts   map[*simStream]*simPart
-	windows []*simWindow
+	name   string
+	target *simTarget
 }
 
 // simTarget is where a secondary writes: a machine of its own. A secondary that
@@ -34,17 +32,8 @@ type simTarget struct {
 
 // simPart is one stream in a lane.
 type simPart struct {
-	held, aside coverage.Set
-	floor       int64
-	rows        []uint8 // the target's, as it is now
-}
-
-// setAside is what was refused and did not come after all.
-func (p *simPart) setAside() (out []coverage.Interval) {
-	for _, i := range p.aside.Held() {
-		out = append(out, p.held.Missing(i)...)
-	}
-	return out
+	*ledger.Account
+	rows []uint8 // the target's, as it is now
 }
 
 // addLane puts a secondary into the configuration; target nil: a new one. The
@@ -54,7 +43,7 @@ func (s *sim) addLane(target *simTarget) {
 	if target == nil {
 		target = &simTarget{name: name, poison: s.roll("profile", 2) == 0, rows: map[*simStream]*[]uint8{}, simNotes: newNotes()}
 	}
-	l := &simLane{name: name, target: target, parts: map[*simStream]*simPart{}}
+	l := &simLane{name: name, target: target}
 	s.lanes = append(s.lanes, l)
 	s.wanted = append(s.wanted, l)
 }
@@ -80,14 +69,8 @@ func (s *sim) reconfigure() {
 }
 
 // part is what the lane has of a stream. The lock is held.
-func (l *simLane) part(p *simStream) *simPart {
-	part := l.parts[p]
-	if part == nil {
-		part = &simPart{}
-		l.parts[p] = part
-	}
-	part.rows = *l.target.of(p)
-	return part
+func (l *simLane) part(p *simStream) simPart {
+	return simPart{p.s.ledger.Account(ledger.Key{Lane: l.name, Stream: p.key}), *l.target.of(p)}
 }
 
 func (t *simTarget) of(p *simStream) *[]uint8 {
@@ -327,7 +310,7 @@ func (s *sim) cutPower(l *simLane) {
 		}
 		for _, p := range s.streams {
 			part := o.part(p)
-			for _, i := range part.held.Held() {
+			for _, i := range part.Set.Held() {
 				for pos := max(i.From, p.base); pos < min(i.Next, p.end); pos++ {
 					if p.exists(pos) && p.has(p.rows, pos) > 0 && p.has(part.rows, pos) == 0 && !t.hasLost(p, pos) {
 						s.wrong("INV8: after a power cut lane %s covers %d of %s, which is gone", o.name, pos, p.name)

@@ -120,15 +120,13 @@ type simStream struct {
 	key  sdk.Stream
 	name string
 
-	rows     []uint8 // how often
-	cov      coverage.Set
-	wrote    map[int64]int64 // the leader of a row, where it was not the first
-	cursors  []sdk.Cursor
-	rawFloor int64
-	gone     int64 // what is below is really deleted
-	epoch    sdk.Epoch
-	holder   string // who acquired last, and what raw's first hole was then
-	from     int64
+	rows   []uint8         // how often
+	cov    coverage.Set    // all that was ever written or void: the judges go by it
+	wrote  map[int64]int64 // the leader of a row, where it was not the first
+	gone   int64           // what is below is really deleted
+	epoch  sdk.Epoch
+	holder string // who acquired last, and what raw's first hole was then
+	from   int64
 }
 
 // hole is the lowest position that raw lacks and that may still come. Where the

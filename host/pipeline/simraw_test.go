@@ -10,6 +10,7 @@ import (
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
 	"github.com/twg-io/twg/sdk/frame"
+	"github.com/twg-io/twg/sdk/ledger"
 )
 
 // simRaw is the primary-raw sink as one host has it: a process of the host's
@@ -222,7 +223,7 @@ func (w *simWriter) transaction(f []*sdk.Batch) (rs []sdk.Receipt, ok bool) {
 	for _, b := range f {
 		s.checkRows(b, w.who)
 		for _, sp := range b.Spans {
-			stale[sp] = sp.Epoch != s.stream(sp.Stream).epoch && s.bug != "no-epoch"
+			stale[sp] = s.stream(sp.Stream).raw().Fence(sp.Epoch) != nil && s.bug != "no-epoch"
 		}
 	}
 	retry := !s.pr.orderly && (slices.Contains(values(stale), true) || s.fault(w.who, 15, "transaction rolled back"))
@@ -320,9 +321,9 @@ func (s *sim) hold(h *simHost, b *sdk.Batch, p *simStream, from, next int64) {
 	}
 	has := s.rowsOf(b, p)
 	p.compare(has, from, next)
-	before, cursors := p.cov.Clone(), p.cursors
+	before, missing := p.cov.Clone(), p.raw().Missing(coverage.Interval{From: from, Next: next})
 	var added []int64
-	for _, m := range p.cov.Missing(coverage.Interval{From: from, Next: next}) {
+	for _, m := range missing {
 		for pos := m.From; pos < m.Next; pos++ {
 			leader, sent := has[pos]
 			switch {
@@ -335,16 +336,20 @@ func (s *sim) hold(h *simHost, b *sdk.Batch, p *simStream, from, next int64) {
 			}
 		}
 	}
-	if missing := p.cov.Missing(coverage.Interval{From: from, Next: next}); s.mem != nil && len(missing) > 0 {
+	if s.mem != nil && len(missing) > 0 {
 		h.record(p, p.epoch, missing)
 	}
-	p.cov.AddHeld(coverage.Interval{From: from, Next: next})
+	for _, m := range missing {
+		p.cov.AddHeld(m)
+	}
+	p.book(ledger.Delta{Held: missing})
 	p.note(b.Cursors, from, next)
 	s.undo = append(s.undo, func() {
 		for _, pos := range added {
 			p.put(&p.rows, pos, p.has(p.rows, pos)-1)
 		}
-		p.cov, p.cursors = *before, cursors
+		p.cov = *before
+		p.book(ledger.Delta{Lost: missing})
 	})
 	s.sync("raw")
 }

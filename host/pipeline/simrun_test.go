@@ -170,9 +170,9 @@ func (s *sim) toLane(l *simLane, k int) {
 // of the clock, has something to lose. nil: nobody. The lock is held.
 func (s *sim) holder() *simHost {
 	for _, l := range s.wanted {
-		for _, x := range l.windows {
+		for _, x := range s.tx().Windows(l.name) {
 			i := slices.IndexFunc(s.hosts, func(h *simHost) bool { return h.name == x.Holder && h.thaw == nil && !h.stopping })
-			if i >= 0 && x.State == sdk.WindowClaimed && time.Since(x.changed) < s.pr.lease {
+			if i >= 0 && x.State == sdk.WindowClaimed && time.Since(s.leases[x.ID].changed) < s.pr.lease {
 				return s.hosts[i]
 			}
 		}

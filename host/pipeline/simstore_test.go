@@ -9,6 +9,7 @@ import (
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
 	"github.com/twg-io/twg/sdk/frame"
+	"github.com/twg-io/twg/sdk/ledger"
 )
 
 // This file is raw's store as a host calls it: epochs, coverage, floors and
@@ -33,21 +34,13 @@ func (r simRaw) Acquire(ctx context.Context, owner string, ks []sdk.Stream) (out
 	err := r.try(ctx, "acquire", "", func() (err error) {
 		if r.h.s.mem != nil {
 			out, err = r.h.disk().Acquire(ctx, owner, ks)
-			for _, a := range out {
-				r.h.s.acquire(r.h.s.byKey[a.Stream], r.h.name, a.Epoch)
-			}
-			return err
+		} else {
+			out, err = r.h.s.tx().Acquire(owner, ks)
 		}
-		for _, k := range ks {
-			p := r.h.s.stream(k)
-			a := sdk.Acquired{Stream: k, Epoch: p.epoch, Previous: p.holder}
-			r.h.s.seq++
-			a.Epoch.Number++
-			a.Epoch.Token = [16]byte{byte(r.h.s.seq), byte(r.h.s.seq >> 8), byte(r.h.s.seq >> 16)}
-			r.h.s.acquire(p, r.h.name, a.Epoch)
-			out = append(out, a)
+		for _, a := range out {
+			r.h.s.acquire(r.h.s.stream(a.Stream), r.h.name, a.Epoch)
 		}
-		return nil
+		return err
 	})
 	return out, err
 }
@@ -58,99 +51,69 @@ func (s *sim) acquire(p *simStream, who string, e sdk.Epoch) {
 		s.wrong("INV6: epoch %d of %s was issued after %d", e.Number, p.name, p.epoch.Number)
 	}
 	p.epoch, p.holder, p.from = e, who, p.cov.FirstHole()
+	p.book(ledger.Delta{Epoch: e, Owner: who})
 	s.step("acquired", who, p, p.from, 0)
 }
 
-func (r simRaw) Coverage(ctx context.Context, lane string, ks []sdk.Stream) (out []sdk.StreamCoverage, _ error) {
-	err := r.try(ctx, "coverage", lane, func() (err error) {
-		if r.h.s.mem != nil {
-			out, err = r.h.disk().Coverage(ctx, lane, ks)
-			for _, c := range out {
-				r.h.s.agree(lane, c)
-			}
-			return err
-		}
-		for _, k := range ks {
-			p := r.h.s.byKey[k]
-			c := sdk.StreamCoverage{Stream: k, Set: &coverage.Set{}}
-			if p == nil {
-				out = append(out, c) // it has no such name
-				continue
-			}
-			if l := r.h.s.lane(lane); l != nil {
-				part := l.part(p)
-				c.Set, c.SetAside = part.held.Clone(), part.setAside()
-			} else {
-				c.Set = p.rawCoverage()
-			}
-			out = append(out, c)
-		}
-		return nil
-	})
+func (r simRaw) Coverage(ctx context.Context, lane string, ks []sdk.Stream) ([]sdk.StreamCoverage, error) {
+	return consult(ctx, r, "coverage", lane, func(store sdk.RecoveryStore) ([]sdk.StreamCoverage, error) { return store.Coverage(ctx, lane, ks) })
+}
+
+func (r simRaw) Cursors(ctx context.Context, ks []sdk.Stream) (out []sdk.Cursor, _ error) {
+	err := r.store(ctx, "cursors", "", func() { out = r.h.s.tx().Cursors(ks) })
 	return out, err
 }
 
-// rawCoverage is what raw says it has: what was pruned is void. The lock is
-// held.
-func (p *simStream) rawCoverage() *coverage.Set {
-	out := &coverage.Set{}
-	for _, i := range p.cov.Held() {
-		out.AddHeld(coverage.Interval{From: max(i.From, p.rawFloor), Next: i.Next})
-		if i.From < p.rawFloor {
-			out.AddVoid(coverage.Void{Interval: coverage.Interval{From: i.From, Next: min(i.Next, p.rawFloor)}, Reason: coverage.Pruned})
+func (r simRaw) Record(ctx context.Context, lane string, rs []sdk.CoverageRecord) error {
+	s := r.h.s
+	return r.try(ctx, "record", lane, func() error {
+		before := s.tx().Floors(lane, recordedStreams(rs))
+		_, err := decide(r.h, func(store sdk.RecoveryStore) (any, error) { return nil, store.Record(ctx, lane, s.bentRecords(rs)) })
+		switch {
+		case err == nil:
+			for i, c := range rs {
+				s.recorded(r.h.name, lane, c, before[i].Live)
+			}
+		case sdk.KindOf(err) == sdk.KindFenced:
+			s.step("record fenced", r.h.name, nil, 0, 0)
+		case sdk.KindOf(err) == sdk.KindRejected:
+			s.wrong("%s records what no store takes: %v", r.h.name, err)
 		}
-	}
-	for _, v := range p.cov.Voids() {
-		out.AddVoid(v)
+		return err
+	})
+}
+
+func recordedStreams(rs []sdk.CoverageRecord) (out []sdk.Stream) {
+	for _, r := range rs {
+		out = append(out, r.Stream)
 	}
 	return out
 }
 
-func (r simRaw) Cursors(ctx context.Context, ks []sdk.Stream) (out []sdk.Cursor, _ error) {
-	err := r.store(ctx, "cursors", "", func() {
-		for _, k := range ks {
-			if p := r.h.s.byKey[k]; p != nil {
-				out = append(out, p.newest()...)
-			}
+// bentRecords is where the flaw set-aside-lost forgets.
+func (s *sim) bentRecords(rs []sdk.CoverageRecord) []sdk.CoverageRecord {
+	if s.bug == "set-aside-lost" {
+		rs = slices.Clone(rs)
+		for i := range rs {
+			rs[i].SetAside = nil
 		}
-	})
-	return out, err
+	}
+	return rs
 }
 
-func (r simRaw) Record(ctx context.Context, lane string, rs []sdk.CoverageRecord) (fenced error) {
-	s := r.h.s
-	err := r.try(ctx, "record", lane, func() error {
-		l := s.lane(lane)
-		if s.mem != nil {
-			if err := r.h.disk().Record(ctx, lane, rs); err != nil {
-				return err
-			}
-		}
-		for _, c := range rs {
-			if (l == nil || !c.Epoch.IsZero()) && c.Epoch != s.byKey[c.Stream].epoch {
-				s.step("record fenced", r.h.name, s.byKey[c.Stream], 0, 0)
-				fenced = sdk.Errorf(sdk.KindFenced, "record", "stale epoch")
-				if s.mem != nil {
-					s.wrong("INV6: the store takes a record of %s under a stale epoch", c.Stream)
-				}
-				return nil
-			}
-		}
-		for _, c := range rs {
-			if l != nil {
-				s.cover(r.h.name, l, c)
-				continue
-			}
-			for _, v := range c.Void {
-				s.void(s.byKey[c.Stream], v)
-			}
-		}
-		return nil
-	})
-	if fenced != nil {
-		return fenced
+// recorded judges a record that the store has taken. The lock is held.
+func (s *sim) recorded(who, lane string, c sdk.CoverageRecord, floorBefore int64) {
+	l, p := s.lane(lane), s.byKey[c.Stream]
+	if (l == nil || !c.Epoch.IsZero()) && c.Epoch != p.epoch {
+		s.wrong("INV6: the store takes a record of %s under a stale epoch", c.Stream)
 	}
-	return err
+	if l != nil {
+		s.cover(who, l, c, floorBefore)
+		return
+	}
+	for _, v := range c.Void {
+		s.void(p, v)
+	}
 }
 
 // void checks that a void claims only what retention has removed, or what never
@@ -167,8 +130,8 @@ func (s *sim) void(p *simStream, v coverage.Void) {
 	p.cov.AddVoid(v)
 }
 
-// cover merges a lane's record, and checks INV8. The lock is held.
-func (s *sim) cover(who string, l *simLane, c sdk.CoverageRecord) {
+// cover checks INV8 for a lane's record. The lock is held.
+func (s *sim) cover(who string, l *simLane, c sdk.CoverageRecord, floorBefore int64) {
 	p := s.byKey[c.Stream]
 	part := l.part(p)
 	for _, i := range c.Lost {
@@ -176,10 +139,6 @@ func (s *sim) cover(who string, l *simLane, c sdk.CoverageRecord) {
 		if !l.target.restored {
 			s.wrong("[%d,%d) of %s is taken back from lane %s, whose target never lost anything", i.From, i.Next, p.name, l.name)
 		}
-	}
-	if len(c.Lost) > 0 {
-		part.aside = *part.aside.Without(held(&part.held, c.Lost))
-		part.held = *part.held.Without(c.Lost)
 	}
 	for _, i := range c.Held {
 		s.step("covered", who+"/"+l.name, p, i.From, i.Next)
@@ -189,52 +148,24 @@ func (s *sim) cover(who string, l *simLane, c sdk.CoverageRecord) {
 				break
 			}
 		}
-		part.held.AddHeld(i)
 	}
 	for _, i := range c.SetAside {
 		s.step("set aside", who+"/"+l.name, p, i.From, i.Next)
-		if s.bug != "set-aside-lost" {
-			part.aside.AddHeld(i)
-		}
 	}
 	if hole := p.cov.FirstHole(); c.LiveFloor > hole {
 		s.wrong("the live floor of lane %s is %d of %s, raw has all below %d", l.name, c.LiveFloor, p.name, hole)
 	}
-	if c.LiveFloor > part.floor {
-		s.step("live floor", who+"/"+l.name, p, part.floor, c.LiveFloor)
-		part.floor = c.LiveFloor
+	if c.LiveFloor > floorBefore {
+		s.step("live floor", who+"/"+l.name, p, floorBefore, c.LiveFloor)
 	}
 }
 
-func (r simRaw) Streams(ctx context.Context) (out []sdk.Stream, _ error) {
-	err := r.try(ctx, "streams", "", func() (err error) {
-		if r.h.s.mem != nil {
-			out, err = r.h.disk().Streams(ctx)
-			return err
-		}
-		for _, p := range r.h.s.streams {
-			if p.epoch.Number > 0 {
-				out = append(out, p.key)
-			}
-		}
-		return nil
-	})
-	return out, err
+func (r simRaw) Streams(ctx context.Context) ([]sdk.Stream, error) {
+	return consult(ctx, r, "streams", "", func(store sdk.RecoveryStore) ([]sdk.Stream, error) { return store.Streams(ctx) })
 }
 
-func (r simRaw) Floors(ctx context.Context, lane string, ks []sdk.Stream) (out []sdk.Floors, _ error) {
-	err := r.try(ctx, "floors", lane, func() (err error) {
-		if r.h.s.mem != nil {
-			out, err = r.h.disk().Floors(ctx, lane, ks)
-			return err
-		}
-		for _, k := range ks {
-			p := r.h.s.byKey[k]
-			out = append(out, sdk.Floors{Stream: k, Live: r.h.s.lane(lane).part(p).floor, Raw: p.rawFloor})
-		}
-		return nil
-	})
-	return out, err
+func (r simRaw) Floors(ctx context.Context, lane string, ks []sdk.Stream) ([]sdk.Floors, error) {
+	return consult(ctx, r, "floors", lane, func(store sdk.RecoveryStore) ([]sdk.Floors, error) { return store.Floors(ctx, lane, ks) })
 }
 
 func (simRaw) Prune(context.Context, []sdk.Prune, bool) ([]sdk.Pruned, error) { return nil, nil }
@@ -250,23 +181,23 @@ func (s *sim) prune() {
 	missing := s.roll("conductor", 4) == 0
 	for _, l := range s.wanted {
 		if !missing {
-			below = min(below, firstMissing(&l.part(p).held, p.base))
+			below = min(below, firstMissing(&l.part(p).Set, p.base))
 		}
 	}
-	if below <= p.rawFloor {
+	if below <= p.raw().Floor {
 		return
 	}
-	below = p.rawFloor + 1 + s.die("conductor").Int64N(below-p.rawFloor)
-	s.step("pruned", "raw", p, p.rawFloor, below)
+	below = p.raw().Floor + 1 + s.die("conductor").Int64N(below-p.raw().Floor)
+	s.step("pruned", "raw", p, p.raw().Floor, below)
 	p.gone = max(p.gone, below)
 	if s.bug != "floor-after-delete" {
-		p.rawFloor = below
+		p.book(p.raw().Pruning(below))
 		return
 	}
 	time.AfterFunc(s.withinLocked("conductor", time.Minute), func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		p.rawFloor = max(p.rawFloor, below)
+		p.book(p.raw().Pruning(below))
 	})
 }
 
@@ -308,7 +239,7 @@ func (r simRaw) Replay(ctx context.Context, win sdk.Window, f func(*sdk.Batch) e
 // replay makes a batch of the first piece that raw holds there. The lock is
 // held.
 func (s *sim) replay(p *simStream, from, next int64) *sdk.Batch {
-	held := p.rawCoverage().HeldWithin(coverage.Interval{From: from, Next: next})
+	held := p.raw().Set.HeldWithin(coverage.Interval{From: from, Next: next})
 	if len(held) == 0 {
 		return nil
 	}

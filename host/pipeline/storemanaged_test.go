@@ -8,6 +8,7 @@ import (
 
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
+	"github.com/twg-io/twg/sdk/ledger"
 )
 
 // storeConfig is a pipeline whose source has no server that keeps positions:
@@ -23,10 +24,9 @@ func storeConfig(topic *fakeTopic, sink *fakeSink) Config {
 func TestStoreManagedBeginsAtTheFirstHole(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		topic, sink := newTopic(1, 30), &fakeSink{store: newStore()}
-		held := sink.store.set(part(0))
-		held.AddVoid(coverage.Void{Interval: coverage.Interval{Next: 4}, Reason: coverage.BeforeStart})
-		held.AddHeld(coverage.Interval{From: 4, Next: 10})
-		held.AddHeld(coverage.Interval{From: 12, Next: 20})
+		sink.store.book(part(0), ledger.Delta{Void: []coverage.Void{{Interval: coverage.Interval{Next: 4}, Reason: coverage.BeforeStart}}})
+		sink.store.hold(part(0), coverage.Interval{From: 4, Next: 10})
+		sink.store.hold(part(0), coverage.Interval{From: 12, Next: 20})
 		for range 2 {
 			delete(topic.committed, part(0))
 			if _, err := run(t, storeConfig(topic, sink)); err != nil {
@@ -42,6 +42,7 @@ func TestStoreManagedBeginsAtTheFirstHole(t *testing.T) {
 				t.Errorf("position %d was written %d times, want %d", p, n, want)
 			}
 		}
+		held := sink.store.set(part(0))
 		if held.FirstHole() != 30 {
 			t.Errorf("coverage is whole up to %d", held.FirstHole())
 		}
@@ -53,9 +54,8 @@ func TestStoreManagedBeginsAtTheFirstHole(t *testing.T) {
 func TestWhatComesOnceBeginsAfterAll(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		topic, sink := newTopic(1, 30), &fakeSink{store: newStore()}
-		held := sink.store.set(part(0))
-		held.AddHeld(coverage.Interval{Next: 10})
-		held.AddHeld(coverage.Interval{From: 12, Next: 20})
+		sink.store.hold(part(0), coverage.Interval{Next: 10})
+		sink.store.hold(part(0), coverage.Interval{From: 12, Next: 20})
 		cfg := storeConfig(topic, sink)
 		cfg.SourceCaps.Origin = sdk.OriginNonReplayable
 		p, err := run(t, cfg)
@@ -67,6 +67,7 @@ func TestWhatComesOnceBeginsAfterAll(t *testing.T) {
 				t.Errorf("position %d was written %d times", at, n)
 			}
 		}
+		held := sink.store.set(part(0))
 		if status := p.Status(); status.Alarms != 1 || held.FirstHole() != 30 || len(held.Voids()) != 1 {
 			t.Errorf("%d alarms, coverage whole up to %d, voids %v", p.Status().Alarms, held.FirstHole(), held.Voids())
 		}
@@ -121,8 +122,8 @@ func TestStoreManagedFenceHalts(t *testing.T) {
 						return
 					}
 					done = true
-					e := sink.store.epochs[part(0)]
-					sink.store.epochs[part(0)] = sdk.Epoch{Number: e.Number + 1, Token: [16]byte{7}}
+					e := sink.store.raw(part(0)).Epoch
+					sink.store.book(part(0), ledger.Delta{Epoch: sdk.Epoch{Number: e.Number + 1, Token: [16]byte{7}}})
 				})
 				if name == "start" {
 					topic.initial = sdk.StartLatest // there is a void to be recorded
@@ -131,7 +132,7 @@ func TestStoreManagedFenceHalts(t *testing.T) {
 				if err == nil || !strings.Contains(err.Error(), "taken over") || !strings.Contains(err.Error(), "This host (me)") {
 					t.Fatalf("error %v", err)
 				}
-				if n := sink.store.epochs[part(0)].Number; n != 2 {
+				if n := sink.store.raw(part(0)).Epoch.Number; n != 2 {
 					t.Errorf("epoch %d: it acquired again", n)
 				}
 			})
@@ -167,19 +168,19 @@ func TestStoreManagedSourceStartsAgain(t *testing.T) {
 					if c.takenOver {
 						sink.store.mu.Lock()
 						defer sink.store.mu.Unlock()
-						sink.store.epochs[part(0)] = sdk.Epoch{Number: 2, Token: [16]byte{7}}
+						sink.store.book(part(0), ledger.Delta{Epoch: sdk.Epoch{Number: 2, Token: [16]byte{7}}})
 					}
 					src.reader().ev.Fail(errors.New("killed"))
 					return unanswered
 				}
 				sink.onAcquired = func() error {
-					if c.answerLost && sink.store.epochs[part(0)].Number == 2 {
+					if c.answerLost && sink.store.raw(part(0)).Epoch.Number == 2 {
 						return errors.New("the sink was killed")
 					}
 					return nil
 				}
 				_, err := run(t, cfg)
-				n := sink.store.epochs[part(0)].Number
+				n := sink.store.raw(part(0)).Epoch.Number
 				switch {
 				case n != c.epoch:
 					t.Errorf("epoch %d, want %d", n, c.epoch)

@@ -101,11 +101,21 @@ func (f *fakeTable) commit(b *sdk.Batch, o *sdk.Outcome) {
 			f.taken[o.Stream] = append(f.taken[o.Stream], p)
 		}
 	}
-	set.AddHeld(coverage.Interval{From: o.From, Next: o.Next})
+	f.store.hold(o.Stream, coverage.Interval{From: o.From, Next: o.Next})
 	o.Kind, o.Reason, o.Kept = sdk.Durable, "", kept
 }
 
-func (f *fakeTable) truncate() { f.locked(func() { clear(f.taken); clear(f.store.cov) }) }
+// truncate forgets rows and coverage, and keeps the epochs.
+func (f *fakeTable) truncate() {
+	f.locked(func() {
+		clear(f.taken)
+		before := f.store.ledger.Snapshot()
+		f.store.ledger = ledger.State{}
+		for _, d := range before.Deltas {
+			f.store.book(d.Stream, ledger.Delta{Epoch: d.Epoch})
+		}
+	})
+}
 
 // want checks that the table took exactly the positions in the ranges [from, next),
 // given as pairs, and in this order if it upserts.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
+	"github.com/twg-io/twg/sdk/ledger"
 )
 
 // dies returns an answer to all but what the process dies of, and counts its ends, and
@@ -55,8 +56,8 @@ func TestDeadlyRecordsAreSetAside(t *testing.T) {
 				for _, p := range deadly {
 					aside.AddHeld(coverage.Interval{From: p, Next: p + 1})
 				}
-				if got := store.aside[store.streams[0]].Held(); !slices.Equal(got, aside.Held()) || len(store.windows) > 0 {
-					t.Errorf("set aside %v, want %v; %d windows are left", got, aside.Held(), len(store.windows))
+				if got := store.lane(store.streams[0]).SetAside; !slices.Equal(got, aside.Held()) || len(store.windows()) > 0 {
+					t.Errorf("set aside %v, want %v; %d windows are left", got, aside.Held(), len(store.windows()))
 				}
 				if most := len(deadly) * (evidenceNeeded + 3); *ends > most {
 					t.Errorf("the process died %d times, want at most %d", *ends, most)
@@ -82,7 +83,7 @@ func (b *broken) answer(*sdk.Span) sdk.OutcomeKind {
 func wantNoneAside(t *testing.T, store *table) {
 	t.Helper()
 	for _, s := range store.streams {
-		if a := store.aside[s].Held(); len(a) > 0 {
+		if a := store.lane(s).SetAside; len(a) > 0 {
 			t.Errorf("%v of %s are set aside", a, s)
 		}
 	}
@@ -133,7 +134,7 @@ func TestEverySecondWriteFails(t *testing.T) {
 		})
 		running(t, w, func() { time.Sleep(3 * time.Hour) })
 		for _, s := range store.streams {
-			if a := positions(store.aside[s].Held()); a > 1 {
+			if a := positions(store.lane(s).SetAside); a > 1 {
 				t.Errorf("%d of %s are set aside", a, s)
 			}
 		}
@@ -199,9 +200,9 @@ func TestTheOnlyMissingRecords(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		store := newTable(1, 10_000)
 		s := store.streams[0]
-		store.lane[s].AddHeld(coverage.Interval{Next: 40})
-		store.lane[s].AddHeld(coverage.Interval{From: 41, Next: 7000})
-		store.lane[s].AddHeld(coverage.Interval{From: 7001, Next: 10_000})
+		store.hold(copyLane, s, coverage.Interval{Next: 40})
+		store.hold(copyLane, s, coverage.Interval{From: 41, Next: 7000})
+		store.hold(copyLane, s, coverage.Interval{From: 7001, Next: 10_000})
 		answer, ends, _ := dies(40, 7000)
 		w, _ := newWorker(t, store, answer)
 		running(t, w, func() {
@@ -211,14 +212,12 @@ func TestTheOnlyMissingRecords(t *testing.T) {
 				t.Errorf("in a quiet hour the process died %d times, want at most %d", *ends, most)
 			}
 			for at := int64(10_000); at < 11_000; at++ {
-				store.mu.Lock()
-				store.lane[s].AddHeld(coverage.Interval{From: at, Next: at + 1})
-				store.mu.Unlock()
+				store.hold(copyLane, s, coverage.Interval{From: at, Next: at + 1})
 				time.Sleep(5 * time.Second)
 			}
 		})
-		if a := store.aside[s].Held(); len(a) != 2 || len(store.windows) > 0 {
-			t.Errorf("%v are set aside, %d windows are left", a, len(store.windows))
+		if a := store.lane(s).SetAside; len(a) != 2 || len(store.windows()) > 0 {
+			t.Errorf("%v are set aside, %d windows are left", a, len(store.windows()))
 		}
 	})
 }
@@ -231,9 +230,7 @@ func TestTheLivePathProvesLittle(t *testing.T) {
 		w, _ := newWorker(t, store, func(*sdk.Span) sdk.OutcomeKind { return 0 })
 		running(t, w, func() {
 			for at := int64(1000); at < 5000; at++ {
-				store.mu.Lock()
-				store.lane[store.streams[0]].AddHeld(coverage.Interval{From: at, Next: at + 1})
-				store.mu.Unlock()
+				store.hold(copyLane, store.streams[0], coverage.Interval{From: at, Next: at + 1})
 				time.Sleep(5 * time.Second)
 			}
 		})
@@ -271,8 +268,8 @@ func TestRecordsBehindADeadlyOne(t *testing.T) {
 				sink.moody, w.cfg.Sink = m, sink
 				running(t, w, func() { time.Sleep(c.outage + time.Hour) })
 				s := store.streams[0]
-				if a := store.aside[s].Held(); !store.lane[s].Covers(coverage.Interval{From: 1, Next: 100}) || len(a) != 1 || a[0].Next != 1 {
-					t.Errorf("it has %v, set aside are %v", store.lane[s].Held(), a)
+				if a := store.lane(s).SetAside; !store.lane(s).Set.Covers(coverage.Interval{From: 1, Next: 100}) || len(a) != 1 || a[0].Next != 1 {
+					t.Errorf("it has %v, set aside are %v", store.lane(s).Set.Held(), a)
 				}
 			})
 		})
@@ -336,17 +333,19 @@ func TestTheLastRecord(t *testing.T) {
 			t.Error(err)
 		}
 		wantNoneAside(t, store)
-		store.windows = nil
-		store.lane[s] = &coverage.Set{}
-		store.lane[s].AddHeld(coverage.Interval{Next: 95})
-		store.aside[s].AddHeld(coverage.Interval{From: 95, Next: 100})
+		for _, left := range store.windows() {
+			store.Apply(ledger.Change{Gone: []uint64{left.ID}})
+		}
+		store.book(copyLane, s, ledger.Delta{Lost: []coverage.Interval{{Next: 100}}})
+		store.hold(copyLane, s, coverage.Interval{Next: 95})
+		store.setAside(s, coverage.Interval{From: 95, Next: 100})
 		for range 3 {
 			if _, err := w.Once(t.Context(), nil, Options{WindowRows: 100, RetrySetAside: true}); err != nil {
 				t.Error(err)
 			}
 		}
-		if !store.lane[s].Covers(coverage.Interval{Next: 99}) || len(store.windows) > 0 || w.Retrying() > 0 {
-			t.Errorf("it has %v, %d windows are left, %d to be sent again", store.lane[s].Held(), len(store.windows), w.Retrying())
+		if !store.lane(s).Set.Covers(coverage.Interval{Next: 99}) || len(store.windows()) > 0 || w.Retrying() > 0 {
+			t.Errorf("it has %v, %d windows are left, %d to be sent again", store.lane(s).Set.Held(), len(store.windows()), w.Retrying())
 		}
 	})
 }
@@ -400,7 +399,7 @@ func TestAFullDiskBlamesNoRecord(t *testing.T) {
 		w.cfg.Sink = sink
 		running(t, w, func() { time.Sleep(time.Hour) })
 		wantNoneAside(t, store)
-		if n := positions(store.lane[store.streams[0]].Held()); n != 999 || w.Backlog().Err == nil {
+		if n := positions(store.lane(store.streams[0]).Set.Held()); n != 999 || w.Backlog().Err == nil {
 			t.Errorf("%d of 999 others were rebuilt, and the error is %v", n, w.Backlog().Err)
 		}
 		if most := 3 * int(time.Hour/w.cfg.LeaseTTL); sink.ended > most {

@@ -56,10 +56,8 @@ func TestLiveProgressIsNotTheWindows(t *testing.T) {
 		running(t, w, func() {
 			for at := int64(1000); at < 10_000; at += 10 {
 				time.Sleep(250 * time.Millisecond)
-				store.mu.Lock()
-				store.raw[first].AddHeld(coverage.Interval{From: at, Next: at + 10})
-				store.lane[first].AddHeld(coverage.Interval{From: at, Next: at + 10})
-				store.mu.Unlock()
+				store.hold(sdk.LaneRaw, first, coverage.Interval{From: at, Next: at + 10})
+				store.hold(copyLane, first, coverage.Interval{From: at, Next: at + 10})
 			}
 		})
 		if n := store.full(1); n != 49 {
@@ -102,7 +100,7 @@ func TestRetryIsNotForgotten(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				store, busy := newTable(1, 100), !planned
 				s := store.streams[0]
-				store.aside[s].AddHeld(coverage.Interval{From: 50, Next: 60})
+				store.setAside(s, coverage.Interval{From: 50, Next: 60})
 				w, m := newWorker(t, store, func(*sdk.Span) sdk.OutcomeKind {
 					if busy {
 						return sdk.Retryable
@@ -122,8 +120,8 @@ func TestRetryIsNotForgotten(t *testing.T) {
 					time.Sleep(time.Minute)
 					busy = false
 				}
-				if m.sent["t0/50"] != 1 || m.sent["t0/59"] != 1 || w.Retrying() != 0 || len(store.windows) != 0 {
-					t.Errorf("sent %d and %d times, %d to be planned, %d windows left", m.sent["t0/50"], m.sent["t0/59"], w.Retrying(), len(store.windows))
+				if m.sent["t0/50"] != 1 || m.sent["t0/59"] != 1 || w.Retrying() != 0 || len(store.windows()) != 0 {
+					t.Errorf("sent %d and %d times, %d to be planned, %d windows left", m.sent["t0/50"], m.sent["t0/59"], w.Retrying(), len(store.windows()))
 				}
 			})
 		})
@@ -135,11 +133,11 @@ func TestRetryEndsWithoutTheRecords(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		store := newTable(2, 100)
 		pruned, delivered := store.streams[0], store.streams[1]
-		store.raw[pruned] = &coverage.Set{}
-		store.raw[pruned].AddHeld(coverage.Interval{From: 10, Next: 100})
-		store.raw[pruned].AddVoid(coverage.Void{Interval: coverage.Interval{Next: 10}, Reason: coverage.Pruned})
-		store.aside[pruned].AddHeld(coverage.Interval{Next: 10})
-		store.aside[delivered].AddHeld(coverage.Interval{From: 50, Next: 60}) // in the midst of a window of others
+		if _, err := store.Prune(t.Context(), []sdk.Prune{{Stream: pruned, Below: 10}}, false); err != nil {
+			t.Fatal(err)
+		}
+		store.setAside(pruned, coverage.Interval{Next: 10})
+		store.setAside(delivered, coverage.Interval{From: 50, Next: 60}) // in the midst of a window of others
 		w, _ := newWorker(t, store, func(*sdk.Span) sdk.OutcomeKind { return sdk.Durable })
 		other, _ := newWorker(t, store, nil)
 		if err := other.plan(t.Context(), nil, Options{WindowRows: 100}); err != nil {
@@ -149,7 +147,7 @@ func TestRetryEndsWithoutTheRecords(t *testing.T) {
 		if err := w.plan(t.Context(), nil, o); err != nil || w.Retrying() != 10 {
 			t.Fatalf("%d positions are to be sent again, want 10: %v", w.Retrying(), err)
 		}
-		store.lane[delivered].AddHeld(coverage.Interval{From: 50, Next: 60})
+		store.hold(copyLane, delivered, coverage.Interval{From: 50, Next: 60})
 		if err := w.plan(t.Context(), nil, o); err != nil || w.Retrying() != 0 {
 			t.Errorf("%d positions are still to be sent again: %v", w.Retrying(), err)
 		}
@@ -161,8 +159,8 @@ func TestRefusedAgainStaysRefused(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		store, asked := newTable(1, 100), 0
 		s := store.streams[0]
-		store.lane[s].AddHeld(coverage.Interval{From: 10, Next: 100})
-		store.aside[s].AddHeld(coverage.Interval{Next: 10})
+		store.hold(copyLane, s, coverage.Interval{From: 10, Next: 100})
+		store.setAside(s, coverage.Interval{Next: 10})
 		w, _ := newWorker(t, store, func(*sdk.Span) sdk.OutcomeKind { asked++; return sdk.Rejected })
 		for range 5 {
 			if _, err := w.Once(t.Context(), nil, Options{WindowRows: 100, RetrySetAside: true}); err != nil {
@@ -170,8 +168,8 @@ func TestRefusedAgainStaysRefused(t *testing.T) {
 			}
 			time.Sleep(time.Minute)
 		}
-		if asked != 1 || len(store.windows) != 0 {
-			t.Errorf("asked %d times, %d windows left", asked, len(store.windows))
+		if asked != 1 || len(store.windows()) != 0 {
+			t.Errorf("asked %d times, %d windows left", asked, len(store.windows()))
 		}
 	})
 }
