@@ -77,72 +77,6 @@ func (s *fakeSink) transaction(f func(*fakeState) error) error {
 	return err
 }
 
-func (s *fakeSink) Acquire(_ context.Context, owner string, streams []sdk.Stream) (out []sdk.Acquired, err error) {
-	return out, s.transaction(func(st *fakeState) error {
-		for _, x := range streams {
-			a := st.of(x).issue(owner)
-			if s.wrong("samepoch") {
-				a.Epoch = sdk.Epoch{Number: 1, Token: [16]byte{1}}
-				st.of(x).Epoch = a.Epoch
-			}
-			out = append(out, a)
-		}
-		return nil
-	})
-}
-
-func (s *fakeSink) Coverage(_ context.Context, lane string, streams []sdk.Stream) (out []sdk.StreamCoverage, err error) {
-	return out, s.transaction(func(st *fakeState) error {
-		for _, x := range streams {
-			if lane != sdk.LaneRaw && lane != sdk.LaneOwn { // which are the same here
-				out = append(out, st.lane(lane, x).coverage())
-				continue
-			}
-			c := st.of(x).seen()
-			if s.wrong("overclaims") && c.End() > 0 {
-				for _, i := range c.Held() {
-					i.Next++
-					c.AddHeld(i)
-				}
-			}
-			out = append(out, sdk.StreamCoverage{Stream: x, Set: c})
-		}
-		return nil
-	})
-}
-
-func (s *fakeSink) Cursors(_ context.Context, streams []sdk.Stream) (out []sdk.Cursor, err error) {
-	return out, s.transaction(func(st *fakeState) error {
-		for _, x := range streams {
-			if c, ok := st.of(x).cursor(s.wrong("newest")); ok {
-				out = append(out, c)
-			}
-		}
-		return nil
-	})
-}
-
-var errFenced = sdk.Errorf(sdk.KindFenced, "record", "another has the stream")
-
-func (s *fakeSink) Record(_ context.Context, lane string, records []sdk.CoverageRecord) error {
-	return s.transaction(func(st *fakeState) error {
-		for _, r := range records {
-			if lane != sdk.LaneRaw {
-				if err := s.recordLane(st, lane, r); err != nil {
-					return err
-				}
-				continue
-			}
-			x := st.of(r.Stream)
-			if r.Epoch != x.Epoch && !s.wrong("recordsany") {
-				return errFenced
-			}
-			x.Held, x.Void = append(x.Held, r.Held...), append(x.Void, r.Void...)
-		}
-		return nil
-	})
-}
-
 func (s *fakeSink) Open(ctx context.Context, ses sdk.Session) (sdk.Writer, error) {
 	if ses.Role == sdk.RoleUnstated && s.wrong("needsrole") {
 		return nil, sdk.Errorf(sdk.KindFatal, "", "no role")
@@ -257,22 +191,9 @@ func (w *fakeWriter) commit() error {
 		w.ses.Flushed(w.wrote)
 		return nil
 	}
-	stale := map[sdk.Span]bool{}
-	err := w.s.transaction(func(st *fakeState) error {
-		for _, b := range held {
-			for _, sp := range b.Spans {
-				if sp.Epoch != st.of(sp.Stream).Epoch && !w.s.wrong("fencesnot") || sp.Epoch.IsZero() && w.s.wrong("needsepoch") {
-					stale[sp] = true
-				}
-			}
-			st.add(b, w.s.Wrong)
-		}
-		if len(stale) > 0 {
-			return errFenced
-		}
-		return nil
-	})
-	if err != nil && len(stale) == 0 && !w.s.wrong("optimist") {
+	var receipts []sdk.Receipt
+	err := w.s.transaction(func(st *fakeState) (err error) { receipts, err = st.add(held, w.s.Wrong); return err })
+	if err != nil && !w.s.wrong("optimist") {
 		return err
 	}
 	if w.s.wrong("soft") {
@@ -281,22 +202,17 @@ func (w *fakeWriter) commit() error {
 		}
 		return nil
 	}
-	for _, b := range held {
-		w.answer(b, stale)
+	for i, b := range held {
+		r := sdk.AllDurable(w.ses.ID, b)
+		if err == nil {
+			r.Outcomes = receipts[i].Outcomes
+		}
+		w.answer(b, r)
 	}
 	return nil
 }
 
-func (w *fakeWriter) answer(b *sdk.Batch, stale map[sdk.Span]bool) {
-	r := sdk.AllDurable(w.ses.ID, b)
-	for i, sp := range b.Spans {
-		switch {
-		case stale[sp]:
-			r.Outcomes[i].Kind = sdk.Fenced
-		case len(stale) > 0:
-			r.Outcomes[i].Kind = sdk.Retryable
-		}
-	}
+func (w *fakeWriter) answer(b *sdk.Batch, r sdk.Receipt) {
 	if w.s.wrong("halfspan") && w.ses.Granularity == sdk.GranularityRecord {
 		r.Outcomes[0].Next--
 	}

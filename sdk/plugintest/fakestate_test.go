@@ -8,31 +8,23 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/twg-io/twg/sdk"
-	"github.com/twg-io/twg/sdk/coverage"
 	"github.com/twg-io/twg/sdk/frame"
+	"github.com/twg-io/twg/sdk/ledger"
 )
 
 // fakeState is all that the fake sink's target holds: one file, replaced by
 // each transaction.
 type fakeState struct {
 	Streams []*fakeStream
-	Lanes   []*fakeLane
-	Windows []*fakeWindow
-	LastID  uint64
+	Ledger  ledger.Change // a snapshot
 }
 
 type fakeStream struct {
-	Stream  sdk.Stream
-	Rows    []frame.Record
-	Held    []coverage.Interval
-	Void    []coverage.Void
-	Epoch   sdk.Epoch
-	Owner   string
-	Cursors []sdk.Cursor
-	// RawFloor is below what is there: held says what was.
-	RawFloor int64
+	Stream sdk.Stream
+	Rows   []frame.Record
 }
 
 func (s *fakeState) of(stream sdk.Stream) *fakeStream {
@@ -46,33 +38,21 @@ func (s *fakeState) of(stream sdk.Stream) *fakeStream {
 	return x
 }
 
-func (s *fakeStream) set() *coverage.Set {
-	out := &coverage.Set{}
-	for _, i := range s.Held {
-		out.AddHeld(i)
-	}
-	for _, v := range s.Void {
-		out.AddVoid(v)
-	}
-	return out
+func (s *fakeState) load() *ledger.State {
+	state := &ledger.State{}
+	state.Apply(s.Ledger)
+	return state
 }
 
-func (s *fakeStream) issue(owner string) sdk.Acquired {
-	a := sdk.Acquired{Stream: s.Stream, Previous: s.Owner, Epoch: sdk.Epoch{Number: s.Epoch.Number + 1}}
-	rand.Read(a.Epoch.Token[:])
-	s.Epoch, s.Owner = a.Epoch, owner
-	return a
-}
-
-// cursor is the newest at or below the first hole.
-func (s *fakeStream) cursor(newest bool) (best sdk.Cursor, ok bool) {
-	hole := s.set().FirstHole()
-	for _, c := range s.Cursors {
-		if (newest || c.Position <= hole) && (!ok || c.Position > best.Position) {
-			best, ok = c, true
-		}
+func (s *fakeState) update(f func(*ledger.Tx) error) error {
+	state := s.load()
+	tx := state.Begin(ledger.Env{Now: time.Now, Random: rand.Read})
+	if err := f(tx); err != nil {
+		return err
 	}
-	return best, ok
+	state.Apply(tx.Change())
+	s.Ledger = state.Snapshot()
+	return nil
 }
 
 func readState(path string) (*fakeState, error) {
@@ -110,49 +90,49 @@ func (s *fakeState) rows() (out []Row) {
 	return out
 }
 
-// leftOut are the positions of a span whose rows are not to be taken.
-func leftOut(b *sdk.Batch, sp sdk.Span) (out []coverage.Interval) {
-	for i := range b.Frame.NumRecords() {
-		taken := slices.ContainsFunc(b.RowRanges(), func(r sdk.RowRange) bool { return i >= r.From && i < r.To })
-		if at := b.Frame.Position(i); !taken && b.Frame.Stream(b.Frame.StreamIndex(i)) == sp.Stream {
-			out = append(out, coverage.Interval{From: at, Next: at + 1})
+// add writes batches, and returns their receipts.
+func (s *fakeState) add(batches []*sdk.Batch, w wrongs) (receipts []sdk.Receipt, err error) {
+	if w.is("repeats", "allrows") {
+		for i := range s.Ledger.Deltas {
+			s.Ledger.Deltas[i].Held = nil
 		}
 	}
-	return out
+	err = s.update(func(tx *ledger.Tx) error {
+		var bent []*sdk.Batch
+		for _, b := range batches {
+			bent = append(bent, w.bendBatch(tx, *b))
+		}
+		receipts, err = tx.Write(bent, func(b *sdk.Batch, rows []sdk.RowRange) error { s.insert(b, rows, w); return nil })
+		return err
+	})
+	return receipts, err
 }
 
-// add puts a batch's rows in; missing rows only, unless repeats.
-func (s *fakeState) add(b *sdk.Batch, w wrongs) {
-	if w.is("allrows") {
-		b = &sdk.Batch{Frame: b.Frame, Spans: b.Spans, Cursors: b.Cursors}
+func (w wrongs) bendBatch(tx *ledger.Tx, b sdk.Batch) *sdk.Batch {
+	if w.is("allrows") || w.is("claimsall") && len(b.Rows) > 1 {
+		b.Rows = nil
 	}
-	for _, r := range rowsOf(b) {
-		for _, sp := range b.Spans {
-			x := s.of(sp.Stream)
-			if sp.Stream.Topic != r.Topic || sp.Stream.Partition != r.Partition {
-				continue
-			}
-			here := coverage.Interval{From: r.Position, Next: r.Position + 1}
-			if held := x.set(); held.Covers(here) && !w.is("repeats", "allrows") {
-				continue
-			}
-			if w.is("empty") && r.Value == nil {
-				r.Value = []byte{}
-			}
-			x.Rows = append(x.Rows, copyOf(r.Record))
+	b.Spans = slices.Clone(b.Spans)
+	for i, sp := range b.Spans {
+		if w.is("fencesnot") {
+			b.Spans[i].Epoch = tx.Raw(sp.Stream).Epoch
+		}
+		if w.is("needsepoch") && sp.Epoch.IsZero() {
+			b.Spans[i].Epoch.Number = 1
 		}
 	}
-	for _, sp := range b.Spans {
-		x := s.of(sp.Stream)
-		held := x.set()
-		span := (&fakeStream{Held: []coverage.Interval{{From: sp.From, Next: sp.Next}}}).set()
-		if sp.Epoch.IsZero() && !w.is("claimsall") {
-			span = span.Without(leftOut(b, sp))
+	return &b
+}
+
+func (s *fakeState) insert(b *sdk.Batch, rows []sdk.RowRange, w wrongs) {
+	for _, r := range rows {
+		for i := r.From; i < r.To; i++ {
+			var rec frame.Record
+			if b.Frame.Record(i, &rec); w.is("empty") && rec.Value == nil {
+				rec.Value = []byte{}
+			}
+			x := s.of(b.Frame.Stream(b.Frame.StreamIndex(i)))
+			x.Rows = append(x.Rows, copyOf(rec))
 		}
-		held.Merge(span)
-		x.Held = slices.Clone(held.Held())
-	}
-	for _, c := range b.Cursors {
-		s.of(c.Stream).Cursors = append(s.of(c.Stream).Cursors, c)
 	}
 }

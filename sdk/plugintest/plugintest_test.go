@@ -154,6 +154,8 @@ func TestWrongSinksFail(t *testing.T) {
 		{"needsepoch", "", "no-epoch"}, {"swallows", "", "replay"}, {"overreads", "", "replay-held"}, {"forgetful", "", "streams"},
 		{"overwrites", "", "lane-coverage"}, {"keeps", "", "lane-lost"}, {"claimsall", "", "own-coverage"}, {"lowers", "", "live-floor"}, {"overplans", "", "plan"}, {"samefence", "", "claim"},
 		{"double", "", "claim-together"}, {"renewsany", "", "renew"}, {"completesany", "", "complete"}, {"forgetslost", "", "unrecoverable"}, {"prunesall", "", "prune"},
+		{"twoepochs", "", "acquire-twice"}, {"recordsany", "", "record-rejected"}, {"oldest", "", "claim-order"}, {"anyversion", "", "claim-watched"},
+		{"falsealarm", "", "complete-rest"}, {"alarmstays", "", "withdraw"}, {"falsealarm", "", "withdraw"}, {"keepsreason", "", "prune-void"}, {"nofloor", "", "prune-void"},
 	}
 	t.Setenv("LC_FAKE", "name")
 	mustFail(t, "describe", func(t testing.TB) error {

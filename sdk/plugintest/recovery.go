@@ -20,7 +20,7 @@ var recoveryCases = []testCase[*sinkRig]{
 	{"own-coverage", "Held has what a secondary answered as durable, spans without a row too, and not the rows that were left out; it survives kill -9.", ownCoverage, sinkOwnCoverage},
 	{"live-floor", "A live floor is the lane's and only rises; it survives kill -9.", recoveryStore, sinkLiveFloor},
 	{"plan", "PlanWindows leaves out what overlaps a window of its lane and stream; windows survive kill -9, by stream and position, with ids that are never used again.", recoveryStore, sinkPlan},
-	{"claim", "A window has one holder at a time, the oldest goes first, and each claim has a new fence and version; a lease survives kill -9, and when it has expired the window is claimed again.", recoveryStore, sinkClaim},
+	{"claim", "A window has one holder at a time, of new windows the oldest goes first, and each claim has a new fence and version; a lease survives kill -9, and when it has expired the window is claimed again.", recoveryStore, sinkClaim},
 	{"claim-together", "Of claims that are made together each gets another window.", recoveryStore, sinkClaimTogether},
 	{"renew", "A renewal has a new version; under a fence that is not the window's it is fenced.", recoveryStore, sinkRenew},
 	{"complete", "A completion takes what is done off the window, the rest is open again; under a fence that is not the window's, or twice, it is fenced and changes nothing.", recoveryStore, sinkComplete},

@@ -8,7 +8,7 @@ import (
 
 // sinkCases is the acceptance suite of sinks, in the order of
 // docs/protocol.md.
-var sinkCases = slices.Concat(streamCases, roleCases, recoveryCases)
+var sinkCases = slices.Concat(streamCases, roleCases, recoveryCases, cornerCases)
 
 var streamCases = []testCase[*sinkRig]{
 	{"describe", "Describe says what the plugin is, and does no I/O.", nil, sinkDescribe},
