@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"log/slog"
 	"slices"
@@ -9,72 +10,33 @@ import (
 
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
+	"github.com/twg-io/twg/sdk/ledger"
 )
 
 // orphanage is a store that notes whose streams were taken over.
 type orphanage struct {
-	sdk.RecoveryStore
-	raw, lake map[sdk.Stream]*coverage.Set
-	live      map[sdk.Stream]int64
-	epochs    map[sdk.Stream]sdk.Epoch
-	acquired  []sdk.Stream
-	held      error // by a host that lives
+	*ledger.Memory
+	acquired []sdk.Stream
+	held     error // by a host that lives
 }
 
 func (o *orphanage) ClaimWindow(context.Context, sdk.WindowClaim) (*sdk.RecoveryWindow, error) {
 	return nil, o.held
 }
 
-func (o *orphanage) Streams(context.Context) (out []sdk.Stream, _ error) {
-	for s := range o.raw {
-		out = append(out, s)
-	}
-	return out, nil
+func (o *orphanage) Acquire(ctx context.Context, owner string, streams []sdk.Stream) ([]sdk.Acquired, error) {
+	o.acquired = append(o.acquired, streams...)
+	return o.Memory.Acquire(ctx, owner, streams)
 }
 
-func (o *orphanage) Floors(_ context.Context, _ string, streams []sdk.Stream) (out []sdk.Floors, _ error) {
-	for _, s := range streams {
-		out = append(out, sdk.Floors{Stream: s, Live: o.live[s]})
-	}
-	return out, nil
-}
+var deadHostsEpoch = sdk.Epoch{Number: 7}
 
-func (o *orphanage) Coverage(_ context.Context, lane string, streams []sdk.Stream) (out []sdk.StreamCoverage, _ error) {
-	for _, s := range streams {
-		set := o.raw[s]
-		if lane != sdk.LaneRaw {
-			set = o.lake[s]
-		}
-		out = append(out, sdk.StreamCoverage{Stream: s, Set: set.Clone()})
-	}
-	return out, nil
-}
-
-func (o *orphanage) Windows(context.Context, string) ([]sdk.RecoveryWindow, error) { return nil, nil }
-
-func (o *orphanage) Acquire(_ context.Context, owner string, streams []sdk.Stream) (out []sdk.Acquired, _ error) {
-	for _, s := range streams {
-		o.acquired = append(o.acquired, s)
-		o.epochs[s] = sdk.Epoch{Number: o.epochs[s].Number + 1}
-		out = append(out, sdk.Acquired{Stream: s, Epoch: o.epochs[s], Previous: "the host that died"})
-	}
-	return out, nil
-}
-
-func (o *orphanage) Record(_ context.Context, _ string, recs []sdk.CoverageRecord) error {
-	for _, r := range recs {
-		if r.Epoch != o.epochs[r.Stream] {
-			return sdk.Errorf(sdk.KindFenced, "record", "stale epoch")
-		}
-		o.live[r.Stream] = max(o.live[r.Stream], r.LiveFloor)
-	}
-	return nil
-}
-
-func upTo(next int64) *coverage.Set {
-	s := &coverage.Set{}
-	s.AddHeld(coverage.Interval{Next: next})
-	return s
+// leave adds a stream whose host has died.
+func (o *orphanage) leave(s sdk.Stream, inLake, liveFloor int64, inRaw ...coverage.Interval) {
+	o.Apply(ledger.Change{Deltas: []ledger.Delta{
+		{Key: ledger.RawKey(s), Held: inRaw, Epoch: deadHostsEpoch, Owner: "the host that died"},
+		{Key: ledger.Key{Lane: "lake", Stream: s}, Held: []coverage.Interval{{Next: inLake}}, Floor: liveFloor},
+	}})
 }
 
 // recover --orphans takes over streams of which something lies above the live
@@ -82,14 +44,10 @@ func upTo(next int64) *coverage.Set {
 // floor rises to raw's first hole, under the new epoch.
 func TestAdoptTakesOnlyWhatNobodyDelivers(t *testing.T) {
 	left, whole, recovered := numbersStream, sdk.Stream{Topic: "whole"}, sdk.Stream{Topic: "recovered"}
-	gap := upTo(40)
-	gap.AddHeld(coverage.Interval{From: 50, Next: 60})
-	o := &orphanage{
-		raw:    map[sdk.Stream]*coverage.Set{left: gap, whole: upTo(10), recovered: upTo(10)},
-		lake:   map[sdk.Stream]*coverage.Set{left: upTo(5), whole: upTo(10), recovered: upTo(5)},
-		live:   map[sdk.Stream]int64{left: 20, whole: 3, recovered: 10},
-		epochs: map[sdk.Stream]sdk.Epoch{left: {Number: 7}, whole: {Number: 1}, recovered: {Number: 1}},
-	}
+	o := &orphanage{Memory: ledger.NewMemory(ledger.Env{Random: rand.Read})}
+	o.leave(left, 5, 20, coverage.Interval{Next: 40}, coverage.Interval{From: 50, Next: 60})
+	o.leave(whole, 10, 3, coverage.Interval{Next: 10})
+	o.leave(recovered, 5, 10, coverage.Interval{Next: 10})
 	r := workerRecoverer{recoverParts{lane: "lake", owner: "me", store: o, log: slog.New(slog.DiscardHandler)}}
 	req := recoverRequest{streams: func(sdk.Stream) bool { return true }}
 	o.held = errors.New("another host recovers")
@@ -109,10 +67,10 @@ func TestAdoptTakesOnlyWhatNobodyDelivers(t *testing.T) {
 	if !slices.Equal(o.acquired, []sdk.Stream{left}) {
 		t.Errorf("taken over: %v, want %s once", o.acquired, left)
 	}
-	if o.live[left] != 40 || o.live[whole] != 3 || o.live[recovered] != 10 {
-		t.Errorf("live floors %v, want raw's first hole 40 for %s and no change else", o.live, left)
+	if f, _ := o.Floors(t.Context(), "lake", []sdk.Stream{left, whole, recovered}); f[0].Live != 40 || f[1].Live != 3 || f[2].Live != 10 {
+		t.Errorf("live floors %v, want raw's first hole 40 for %s and no change else", f, left)
 	}
-	if o.epochs[left].Number != 8 {
+	if err := o.Record(t.Context(), sdk.LaneRaw, []sdk.CoverageRecord{{Stream: left, Epoch: deadHostsEpoch}}); sdk.KindOf(err) != sdk.KindFenced {
 		t.Error("who had the stream is not fenced")
 	}
 }

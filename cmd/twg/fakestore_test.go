@@ -2,12 +2,14 @@ package main
 
 import (
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"os"
 	"time"
 
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
+	"github.com/twg-io/twg/sdk/ledger"
 )
 
 // vaultSettings configure a fake sink whose store is a file that a script has
@@ -18,10 +20,10 @@ type vaultSettings struct {
 	Mode   string `twg:"mode" doc:"hang: never answer; fail: refuse, with the secret; bare: claim no store"`
 }
 
-// vault is a primary-raw sink. What it is not asked for in these tests it does
-// not have: the embedded interface is nil.
+// vault is a primary-raw sink. It lists streams and windows as the script has
+// them, and leaves the rest to the ledger.
 type vault struct {
-	sdk.RecoveryStore
+	ledger.Store
 	set vaultSettings
 }
 
@@ -29,6 +31,7 @@ type vault struct {
 type vaultState struct {
 	Streams []vaultStream
 	Windows []vaultWindow
+	Changes []ledger.Change // since the script wrote the file
 }
 
 type vaultStream struct {
@@ -57,6 +60,7 @@ func (v *vault) Describe() sdk.Description {
 }
 
 func (v *vault) Configure(s sdk.Settings) (sdk.Capabilities, sdk.Diagnostics) {
+	v.Store = v.transact
 	diags := s.Decode(&v.set)
 	return sdk.Capabilities{
 		Durable: true, Replayable: true, OffsetStore: v.set.Mode != "bare", Idempotent: true,
@@ -92,15 +96,43 @@ func (s vaultStream) stream() sdk.Stream {
 	return sdk.Stream{Cluster: "c", Topic: s.Topic, Incarnation: "1", Partition: s.Partition}
 }
 
-func (s vaultStream) raw() *coverage.Set {
-	var set coverage.Set
-	for _, i := range s.Held {
-		set.AddHeld(i)
-	}
+func (s vaultStream) change() ledger.Change {
+	all := []ledger.Delta{{Key: ledger.RawKey(s.stream()), Held: s.Held, Floor: s.Floor}}
 	for _, i := range s.Pruned {
-		set.AddVoid(coverage.Void{Interval: i, Reason: coverage.Pruned})
+		all[0].Void = append(all[0].Void, coverage.Void{Interval: i, Reason: coverage.Pruned})
 	}
-	return &set
+	for name, l := range s.Lanes {
+		all = append(all, ledger.Delta{Key: ledger.Key{Lane: name, Stream: s.stream()}, Held: l.Held, SetAside: l.Aside, Floor: l.Floor})
+	}
+	return ledger.Change{Deltas: all}
+}
+
+func (s vaultState) begin() *ledger.Tx {
+	var state ledger.State
+	for _, x := range s.Streams {
+		state.Apply(x.change())
+	}
+	for _, c := range s.Changes {
+		state.Apply(c)
+	}
+	return state.Begin(ledger.Env{Random: rand.Read})
+}
+
+func (v *vault) transact(ctx context.Context, _ bool, f func(*ledger.Tx) error) error {
+	s, err := v.load(ctx)
+	if err != nil {
+		return err
+	}
+	tx := s.begin()
+	if err := f(tx); err != nil || tx.Change().Empty() {
+		return err
+	}
+	s.Changes = append(s.Changes, tx.Change())
+	text, err := json.Marshal(s)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(v.set.State, text, 0o644)
 }
 
 func (v *vault) Streams(ctx context.Context) (out []sdk.Stream, err error) {
@@ -108,37 +140,6 @@ func (v *vault) Streams(ctx context.Context) (out []sdk.Stream, err error) {
 	for _, x := range s.Streams {
 		out = append(out, x.stream())
 	}
-	return out, err
-}
-
-// each calls f with the state of each stream that is asked for.
-func (v *vault) each(ctx context.Context, streams []sdk.Stream, f func(vaultStream)) error {
-	s, err := v.load(ctx)
-	for _, want := range streams {
-		for _, x := range s.Streams {
-			if x.stream() == want {
-				f(x)
-			}
-		}
-	}
-	return err
-}
-
-func (v *vault) Coverage(ctx context.Context, lane string, streams []sdk.Stream) (out []sdk.StreamCoverage, err error) {
-	err = v.each(ctx, streams, func(x vaultStream) {
-		c := sdk.StreamCoverage{Stream: x.stream(), Set: x.raw()}
-		if lane != sdk.LaneRaw {
-			c.Set, c.SetAside = (vaultStream{Held: x.Lanes[lane].Held}).raw(), x.Lanes[lane].Aside
-		}
-		out = append(out, c)
-	})
-	return out, err
-}
-
-func (v *vault) Floors(ctx context.Context, lane string, streams []sdk.Stream) (out []sdk.Floors, err error) {
-	err = v.each(ctx, streams, func(x vaultStream) {
-		out = append(out, sdk.Floors{Stream: x.stream(), Live: x.Lanes[lane].Floor, Raw: x.Floor})
-	})
 	return out, err
 }
 
@@ -154,41 +155,26 @@ func (v *vault) Windows(ctx context.Context, lane string) (out []sdk.RecoveryWin
 }
 
 func (v *vault) Prune(ctx context.Context, ps []sdk.Prune, dryRun bool) (out []sdk.Pruned, err error) {
-	s, err := v.load(ctx)
-	for i := range s.Streams {
-		x := &s.Streams[i]
-		for _, p := range ps {
-			if p.Stream == x.stream() {
-				out = append(out, x.prune(p))
-			}
-		}
-	}
-	if err != nil || dryRun {
-		return out, err
-	}
-	text, err := json.Marshal(s)
-	if err != nil {
-		return nil, err
-	}
-	return out, os.WriteFile(v.set.State, text, 0o644)
+	err = v.transact(ctx, !dryRun, func(tx *ledger.Tx) error {
+		out, err = tx.Prune(ps, dryRun, func(p sdk.Prune) (int64, int64, error) {
+			s, err := v.load(ctx)
+			to := s.oldEnough(p)
+			return to, positions(below(tx.Raw(p.Stream).Set.Held(), to)), err
+		})
+		return err
+	})
+	return out, err
 }
 
-func (x *vaultStream) prune(p sdk.Prune) sdk.Pruned {
-	to := min(p.Below, x.raw().FirstHole())
-	if !p.OlderThan.IsZero() {
-		if p.OlderThan.After(time.Now()) {
-			to = 0
-		}
-		to = min(to, x.Young)
+// oldEnough is how far the rows' age lets a prune go.
+func (s vaultState) oldEnough(p sdk.Prune) int64 {
+	if p.OlderThan.IsZero() {
+		return p.Below
 	}
-	out := sdk.Pruned{Stream: p.Stream, RawFloor: max(x.Floor, to), Rows: positions(below(x.Held, to))}
-	var left []coverage.Interval
-	for _, h := range x.Held {
-		if h.From = max(h.From, to); !h.Empty() {
-			left = append(left, h)
+	for _, x := range s.Streams {
+		if x.stream() == p.Stream && !p.OlderThan.After(time.Now()) {
+			return min(p.Below, x.Young)
 		}
 	}
-	x.Held, x.Floor = left, out.RawFloor
-	x.Pruned = append(x.Pruned, coverage.Interval{Next: to})
-	return out
+	return 0
 }
