@@ -58,7 +58,7 @@ run() {
   world/no-live-floor) world no-live-floor 'above the live floor' ;;
   world/complete-unread) world complete-unread 'a window is complete at' ;;
   windows/no-fence)
-    noticed no-fence 'want an error of kind fenced' ./plugins/postgres/sink -run WindowsAgainstAModel -rapid.shrinktime=1s -rapid.nofailfile ;;
+    noticed no-fence 'ledger window [0-9]+ is claimed with fence' ./plugins/postgres/sink -run InLockstep -rapid.shrinktime=1s -rapid.nofailfile ;;
   *) echo "there is no mutant $1; test/mutants.sh list names them" >&2; exit 2 ;;
   esac
 }

@@ -77,7 +77,11 @@ func (p *pair) claimThis(c sdk.WindowClaim) {
 
 // pastClaim may be over by now, or may never have been made.
 func (p *pair) pastClaim() sdk.RecoveryWindow {
-	return mostlyFirst(p, "claim", append(slices.Clone(p.seen), sdk.RecoveryWindow{Lane: p.lanes[0]}))
+	w := mostlyFirst(p, "claim", append(slices.Clone(p.seen), sdk.RecoveryWindow{Lane: p.lanes[0]}))
+	if p.sometimes("another fence") {
+		w.Fence ^= 1
+	}
+	return w
 }
 
 func (p *pair) renew() {
