@@ -49,6 +49,7 @@ var values = []struct{ schema, bytes, column, json string }{
 	{logical("long", "timestamp-nanos"), "\x01", "timestamp(ns)", `"1969-12-31T23:59:59.999999999Z"`},
 	{logical("long", "local-timestamp-millis"), "\x02", "timestamp(ms,local)", `"1970-01-01T00:00:00.001"`},
 	{logical("string", "date"), "\x02x", "string", `"x"`},
+	{logical("bytes", "big-decimal"), "\x0e\x02\x01\xfe\xff\xff\xff\x0f", "decimal(38,18)", `1e-2147483647`},
 	{logical("bytes", "big-decimal"), "\x06\x02\x7b\x04", "decimal(38,18)", `1.23`},
 	{`{"type":"bytes","logicalType":"decimal","precision":64,"scale":2}`, "\x02\xff", "decimal(38,2)", `-0.01`},
 	{`{"type":"fixed","name":"F","size":16,"logicalType":"uuid"}`, "0123456789abcdef", "uuid", `"30313233-3435-3637-3839-616263646566"`},

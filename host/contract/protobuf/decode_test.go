@@ -19,16 +19,20 @@ const proto2, proto3 = `syntax = "proto2";`, `syntax = "proto3";`
 
 func compile(t testing.TB, text string) *File {
 	t.Helper()
-	f, err := Compile(t.Context(), "m.proto", func(name string) (string, error) {
-		if name != "m.proto" {
-			return "", fs.ErrNotExist
-		}
-		return text, nil
-	})
+	f, err := Compile(t.Context(), "m.proto", only(text))
 	if err != nil {
 		t.Fatal(text, err)
 	}
 	return f
+}
+
+func only(text string) func(string) (string, error) {
+	return func(name string) (string, error) {
+		if name != "m.proto" {
+			return "", fs.ErrNotExist
+		}
+		return text, nil
+	}
 }
 
 func message(t testing.TB, head, fields string) *Message {

@@ -51,7 +51,18 @@ func Compile(ctx context.Context, name string, read func(name string) (string, e
 	if err != nil {
 		return nil, err
 	}
-	return plan(files[0], &File{}), nil
+	return planUnchecked(files[0])
+}
+
+// planUnchecked survives a flawed descriptor. The compiler validates only source
+// text in full, and its result panics when it is asked about such a flaw.
+func planUnchecked(desc protoreflect.FileDescriptor) (_ *File, err error) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			err = fmt.Errorf("%s is no valid descriptor: %v", desc.Path(), cause)
+		}
+	}()
+	return plan(desc, &File{}), nil
 }
 
 // source takes the three forms in which registries hand a file out.

@@ -1,6 +1,7 @@
 package protobuf
 
 import (
+	"encoding/base64"
 	"encoding/json"
 	"math/rand/v2"
 	"reflect"
@@ -8,6 +9,7 @@ import (
 	"testing"
 
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protodesc"
 	"google.golang.org/protobuf/types/dynamicpb"
 )
 
@@ -53,6 +55,30 @@ func TestDamagedRecordsReadAsTheirRewrittenForm(t *testing.T) {
 	}
 	if accepted < 2000 {
 		t.Errorf("only %d records were compared", accepted)
+	}
+}
+
+func TestDamagedDescriptorsDoNotPanic(t *testing.T) {
+	m := message(t, proto3, `enum E { A = 0; } E a = 1; oneof o { M b = 2; sint32 c = 3; } map<string, E> d = 4;`)
+	file := protodesc.ToFileDescriptorProto(m.desc.ParentFile())
+	file.SourceCodeInfo = nil
+	intact, _ := proto.Marshal(file)
+	record, random, compiled := encode(t, m, `b{c:1} d{key:"k"}`), rand.New(rand.NewPCG(1, 1)), 0
+	for range 3000 {
+		b := slices.Clone(intact)
+		b[random.IntN(len(b))] ^= 1 << random.IntN(7)
+		f, err := Compile(t.Context(), "m.proto", only(base64.StdEncoding.EncodeToString(b)))
+		if err != nil {
+			continue
+		}
+		compiled++
+		for _, m := range f.As(f).messages {
+			m.Column()
+			_, _ = decode(m, record)
+		}
+	}
+	if compiled < 100 {
+		t.Errorf("only %d descriptors compiled", compiled)
 	}
 }
 
