@@ -6,22 +6,12 @@ package protobuf
 
 import (
 	"context"
-	"encoding/base64"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 
 	"github.com/bufbuild/protocompile"
-	"github.com/bufbuild/protocompile/parser"
-	"github.com/bufbuild/protocompile/reporter"
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
-	"google.golang.org/protobuf/types/descriptorpb"
 )
-
-// maxBraces bounds the nesting of a file, because the compiler recurses.
-const maxBraces = 100_000
 
 // File is a compiled .proto file. It does not change.
 type File struct {
@@ -63,51 +53,6 @@ func planUnchecked(desc protoreflect.FileDescriptor) (_ *File, err error) {
 		}
 	}()
 	return plan(desc, &File{}), nil
-}
-
-// source takes the three forms in which registries hand a file out.
-func source(name, text string) (protocompile.SearchResult, error) {
-	if serialized, err := base64.StdEncoding.DecodeString(text); err == nil {
-		file := &descriptorpb.FileDescriptorProto{}
-		err := proto.Unmarshal(serialized, file)
-		file.Name = &name
-		return protocompile.SearchResult{Proto: file}, err
-	}
-	if strings.Count(text, "{")+strings.Count(text, "<") > maxBraces {
-		return protocompile.SearchResult{}, fmt.Errorf("%s has more than %d blocks", name, maxBraces)
-	}
-	if strings.Contains(text, "option map_entry") {
-		return withMapEntries(name, text)
-	}
-	return protocompile.SearchResult{Source: strings.NewReader(text)}, nil
-}
-
-// withMapEntries reads a file that was printed from a descriptor, with a message
-// for the entries of each map. Compilers reject that as source.
-func withMapEntries(name, text string) (protocompile.SearchResult, error) {
-	faults := reporter.NewHandler(nil)
-	tree, err := parser.Parse(name, strings.NewReader(text), faults)
-	if err != nil {
-		return protocompile.SearchResult{}, err
-	}
-	parsed, err := parser.ResultFromAST(tree, false, faults)
-	if err != nil {
-		return protocompile.SearchResult{}, err
-	}
-	markMapEntries(parsed.FileDescriptorProto().GetMessageType())
-	return protocompile.SearchResult{Proto: parsed.FileDescriptorProto()}, nil
-}
-
-func markMapEntries(messages []*descriptorpb.DescriptorProto) {
-	marks := func(o *descriptorpb.UninterpretedOption) bool {
-		return o.GetName()[0].GetNamePart() == "map_entry" && o.GetIdentifierValue() == "true"
-	}
-	for _, m := range messages {
-		if slices.ContainsFunc(m.GetOptions().GetUninterpretedOption(), marks) {
-			m.Options = &descriptorpb.MessageOptions{MapEntry: new(true)}
-		}
-		markMapEntries(m.GetNestedType())
-	}
 }
 
 // Select returns the message of a full name, or the first one without a name.
