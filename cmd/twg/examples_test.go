@@ -22,6 +22,7 @@ func twg(args ...string) (code int, stdout, stderr string) {
 // it where it can be.
 func TestExamples(t *testing.T) {
 	plugins := rig.Build(t, "plugins/kafka-source", "plugins/file-source", "plugins/socket-source", "plugins/parquet", "plugins/postgres")
+	t.Setenv("TWG_SCHEMA", "../../examples/schemas/reading.proto")
 	files, err := filepath.Glob("../../examples/hcl/*.hcl")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("examples: %v, %d found", err, len(files))
