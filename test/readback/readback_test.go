@@ -5,7 +5,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/twg-io/twg/test/cache"
@@ -40,7 +39,9 @@ func TestOtherReadersAgree(t *testing.T) {
 	mergeOld(t, mixed, merged)
 	writeTyped(t, typed)
 
-	out, err := exec.Command(environment(t), "-B", "readback.py", expected, "typed="+typed,
+	python, err := cache.Python("readback", "requirements.txt")
+	must(t, err)
+	out, err := exec.Command(python, "-B", "readback.py", expected, "typed="+typed,
 		"duckdb,file,polars,fastparquet="+merged, everyReader+fresh, tolerantReaders+mixed, everyReader+repaired).CombinedOutput()
 	t.Logf("%s", out)
 	must(t, err)
@@ -59,35 +60,4 @@ func writeNew(t *testing.T, dir string) {
 	}
 	w.beginFile()
 	must(t, w.recordLane(0, 10))
-}
-
-// environment returns the python of a virtual environment that has what
-// requirements.txt says.
-func environment(t *testing.T) string {
-	t.Helper()
-	kept, err := cache.Dir()
-	if err != nil {
-		t.Fatal(err)
-	}
-	want, err := os.ReadFile("requirements.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	venv := filepath.Join(kept, "readback-"+strings.NewReplacer("\n", "-", "==", "-").Replace(strings.TrimSpace(string(want))))
-	done := filepath.Join(venv, "complete")
-	if _, err := os.Stat(done); err != nil {
-		run(t, "python3", "-m", "venv", "--clear", venv)
-		run(t, filepath.Join(venv, "bin", "pip"), "install", "--quiet", "--disable-pip-version-check", "-r", "requirements.txt")
-		if err := os.WriteFile(done, nil, 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	return filepath.Join(venv, "bin", "python")
-}
-
-func run(t *testing.T, name string, args ...string) {
-	t.Helper()
-	if out, err := exec.Command(name, args...).CombinedOutput(); err != nil {
-		t.Fatalf("%s %s: %v\n%s", name, strings.Join(args, " "), err, out)
-	}
 }
