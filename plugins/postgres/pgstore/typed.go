@@ -109,11 +109,3 @@ func (s *State) endingAt(position int64) coverage.Interval {
 	}
 	return coverage.Interval{}
 }
-
-// SkippedSQL is true while twg skip may have a record to send again.
-func (st *Store) SkippedSQL() string {
-	return st.t.expand(`exists (select from {streams} s join {coverage} v on v.stream = s.id
-		where v.lane = 'raw' and v.reason = '`+coverage.Seek.String()+`'
-		and not exists (select from {coverage} h where h.stream = s.id and h.lane = 'raw' and h.reason = '' and h.from_position <= v.from_position and h.next_position >= v.next_position)
-		and s.target = `) + Literal(st.target) + ")"
-}

@@ -70,12 +70,12 @@ func (l *typedLane) newTx(jobs []*sinkkit.Job) *typedTx {
 
 func (t *typedTx) addPart(p *sinkkit.Part, tables []*table.Rows, c *pgstore.Change) {
 	if p.Batch.Typed.Retry {
-		t.addPieces(p, tables, p.Rows, sdk.MaxPosition)
+		t.addPieces(p, tables, p.Rows)
 		return
 	}
 	taken := c.State.Taken().Clone()
 	taken.Merge(c.Add)
-	missing := taken.Missing(p.Interval())
+	missing := t.wanted(taken, p.Interval())
 	rows, held, err := p.Take(missing)
 	switch end := taken.FirstHole(); {
 	case err != nil:
@@ -83,23 +83,22 @@ func (t *typedTx) addPart(p *sinkkit.Part, tables []*table.Rows, c *pgstore.Chan
 	case t.inOrder && len(missing) > 0 && (p.Span.From > end || !slices.Equal(held, missing)):
 		t.early[p] = fmt.Sprintf("upsert takes %s in order, and position %d comes next", p.Span.Stream, end)
 	default:
-		t.addPieces(p, tables, rows, t.lateBelow(taken))
+		t.addPieces(p, tables, rows)
 		cover(c, p, held)
 	}
 }
 
-// lateBelow is where the rows end that an upsert has taken. Only a record that was
-// skipped, or one that append mode left behind, can be missing below that.
-func (t *typedTx) lateBelow(taken *coverage.Set) int64 {
-	if held := taken.Held(); t.inOrder && len(held) > 0 {
-		return held[len(held)-1].Next
+// wanted leaves out the voids for an upsert, which may have gone past them.
+func (t *typedTx) wanted(taken *coverage.Set, i coverage.Interval) []coverage.Interval {
+	if t.inOrder {
+		return taken.Holes(i)
 	}
-	return 0
+	return taken.Missing(i)
 }
 
-func (t *typedTx) addPieces(p *sinkkit.Part, tables []*table.Rows, rows []sdk.RowRange, lateBelow int64) {
+func (t *typedTx) addPieces(p *sinkkit.Part, tables []*table.Rows, rows []sdk.RowRange) {
 	for _, r := range rows {
-		piece := &typedtable.Piece{Batch: p.Batch, Tables: tables, Stream: p.Span.Stream, Rows: r, Late: p.Batch.Frame.Position(r.From) < lateBelow}
+		piece := &typedtable.Piece{Batch: p.Batch, Tables: tables, Stream: p.Span.Stream, Rows: r}
 		t.pieces, t.ofPart[p] = append(t.pieces, piece), append(t.ofPart[p], piece)
 	}
 }

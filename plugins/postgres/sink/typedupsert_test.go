@@ -26,6 +26,7 @@ func TestTypedUpsertTakesAStreamInOrder(t *testing.T) {
 			h.wantOutcome(h.batch(9, put(3, 3)), sdk.Retryable, "position 7 comes next")
 			h.write(6, put(2, 2), del(1), put(2, 20))
 			r.start().write(5, put(1, 1), put(2, 2))
+			h.write(4, put(1, 0))
 			r.want(amounts, "2|20")
 			r.want("select key from $T_deleted", "")
 		})
@@ -101,13 +102,6 @@ func TestTypedRetryWritesOnlyWhatIsNewest(t *testing.T) {
 			r.want("select position from $T_refused union all select position from $T_deleted", "")
 		})
 	}
-	r.sub("skipped", func(r *typedRig) {
-		h := r.start(streamA)
-		h.void(0, 3, coverage.Seek)
-		h.write(3, put(1, 10), del(2))
-		h.write(0, put(1, 1), put(2, 2), put(3, 3))
-		r.want(amounts, "1|10 3|3")
-	})
 	for pattern, table := range map[string]string{"{contract}": "b", "{topic}_{contract}": "orders_b"} {
 		r.sub("refused under another "+pattern, func(r *typedRig) {
 			r.table, r.contracts = pattern, []sdk.Contract{named("a"), named("b")}

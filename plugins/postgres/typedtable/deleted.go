@@ -11,7 +11,7 @@ import (
 	"github.com/twg-io/twg/plugins/postgres/copyvalue"
 )
 
-// While a record may still come late, TABLE_deleted has the version of each key
+// While a record may still be retried, TABLE_deleted has the version of each key
 // that the table itself cannot tell: of deleted keys, and of all keys if rows have
 // no position. Keys are text there, so a change of their type does not touch it.
 const (
@@ -31,7 +31,7 @@ func keyID(text string) [16]byte {
 	return [16]byte(sum[:])
 }
 
-// awaitedSQL is true while a refused or skipped record may become a row of t.
+// awaitedSQL is true while a refused record may become a row of t.
 func (w *Writer) awaitedSQL(ctx context.Context, t *target) (sql string, err error) {
 	tables := []string{t.refused}
 	if p := w.cfg.Pattern; p.byContract() && p.byTopic() {
@@ -42,7 +42,7 @@ func (w *Writer) awaitedSQL(ctx context.Context, t *target) (sql string, err err
 	for _, name := range tables {
 		sql += "exists (select from " + name + ") or "
 	}
-	return sql + w.store.SkippedSQL(), err
+	return sql + "false", err
 }
 
 func (w *Writer) noteDeleted(ctx context.Context, t *target, rows []row) error {

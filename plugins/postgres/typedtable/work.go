@@ -16,9 +16,9 @@ type Piece struct {
 	Tables []*table.Rows
 	Stream sdk.Stream
 	Rows   sdk.RowRange
-	// Late says that later records of the stream may have been written.
-	Late bool
 }
+
+func (p *Piece) retries() bool { return p.Batch.Typed.Retry }
 
 // work is what a transaction writes.
 type work struct {

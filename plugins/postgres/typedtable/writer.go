@@ -56,16 +56,16 @@ func (w *Writer) Write(ctx context.Context, pieces []*Piece, way Way) (Kept, err
 		return nil, err
 	}
 	defer func() { w.pending = "" }()
-	late := slices.ContainsFunc(pieces, func(p *Piece) bool { return p.Late })
-	w.begin(k, way.Alone || late && w.cfg.Upsert)
-	if late {
-		if err := w.admitLate(ctx, k, pieces); err != nil {
+	retry := slices.ContainsFunc(pieces, (*Piece).retries)
+	w.begin(k, way.Alone || retry && w.cfg.Upsert)
+	if retry {
+		if err := w.admitRetries(ctx, k, pieces); err != nil {
 			return nil, explain(err)
 		}
 	}
-	kept, err := w.writeRows(ctx, k, way.Careful || late && w.cfg.Upsert)
+	kept, err := w.writeRows(ctx, k, way.Careful || retry && w.cfg.Upsert)
 	if err == nil {
-		err = w.finish(ctx, k, late)
+		err = w.finish(ctx, k, retry)
 	}
 	return kept, explain(err)
 }
@@ -103,13 +103,13 @@ func (w *Writer) writeRows(ctx context.Context, k *work, careful bool) (Kept, er
 }
 
 // finish writes the refused records first: they decide whether deletes are noted.
-func (w *Writer) finish(ctx context.Context, k *work, late bool) error {
+func (w *Writer) finish(ctx context.Context, k *work, retry bool) error {
 	if err := w.keep(ctx, k.refusals); err != nil || !w.cfg.Upsert {
 		return err
 	}
 	for _, t := range k.targets {
 		err := w.noteDeleted(ctx, t, k.rowsOf(t))
-		if err == nil && late {
+		if err == nil && retry {
 			err = w.clearDeleted(ctx, t)
 		}
 		if err != nil {

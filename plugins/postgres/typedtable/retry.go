@@ -9,9 +9,9 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// admitLate takes out of k what must not be written out of order: retries that
+// admitRetries takes out of k what must not be written out of order: retries that
 // somebody else has dealt with, and rows whose key was deleted after them.
-func (w *Writer) admitLate(ctx context.Context, k *work, pieces []*Piece) error {
+func (w *Writer) admitRetries(ctx context.Context, k *work, pieces []*Piece) error {
 	if err := w.exec(ctx, ""); err != nil {
 		return err
 	}
@@ -19,7 +19,7 @@ func (w *Writer) admitLate(ctx context.Context, k *work, pieces []*Piece) error 
 	if err != nil {
 		return fmt.Errorf("remove retried records: %w", err)
 	}
-	gone := func(r record) bool { return r.Batch.Typed.Retry && !released[r] }
+	gone := func(r record) bool { return r.retries() && !released[r] }
 	k.rows = slices.DeleteFunc(k.rows, func(r row) bool { return gone(r.record()) })
 	k.refusals = slices.DeleteFunc(k.refusals, func(r refusal) bool { return gone(r.record) })
 	if !w.cfg.Upsert {
@@ -58,7 +58,7 @@ func (w *Writer) release(ctx context.Context, pieces []*Piece) (map[record]bool,
 func retried(pieces []*Piece) map[[16]byte]record {
 	out := map[[16]byte]record{}
 	for _, p := range pieces {
-		for at := p.Rows.From; at < p.Rows.To && p.Batch.Typed.Retry; at++ {
+		for at := p.Rows.From; at < p.Rows.To && p.retries(); at++ {
 			out[p.Batch.ID(at)] = record{p, at}
 		}
 	}
@@ -66,10 +66,10 @@ func retried(pieces []*Piece) map[[16]byte]record {
 }
 
 func (w *Writer) dropOvertaken(ctx context.Context, k *work, t *target) error {
-	late := func(r row) bool { return r.target == t && r.piece.Late }
-	notes, err := w.readDeleted(ctx, t, filter(k.rows, late))
+	retry := func(r row) bool { return r.target == t && r.piece.retries() }
+	notes, err := w.readDeleted(ctx, t, filter(k.rows, retry))
 	k.rows = slices.DeleteFunc(k.rows, func(r row) bool {
-		return late(r) && slices.ContainsFunc(notes[keyID(r.keyText())], r.version().overtakenBy)
+		return retry(r) && slices.ContainsFunc(notes[keyID(r.keyText())], r.version().overtakenBy)
 	})
 	return err
 }

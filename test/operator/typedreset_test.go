@@ -1,0 +1,49 @@
+//go:build services
+
+package operator
+
+import (
+	"strings"
+	"testing"
+)
+
+const amountsByID = "select string_agg(id || '=' || amount, ' ' order by id) from orders"
+
+// gatingTable is read by a host that leaves its group when it ends.
+func gatingTable(t *testing.T, mode string) *typedWorld {
+	w := newTypedWorld(t, mode, false)
+	w.blocks = strings.Replace(w.blocks, `instance_id = "i"`, "", 1)
+	w.write("p.hcl", 0, `max_record_bytes = "1MiB"`)
+	return w
+}
+
+func TestResetFillsAnEmptiedTypedTable(t *testing.T) {
+	w := gatingTable(t, "upsert")
+	w.source.add(order(1, 1), order(2, 2), order(1, 3))
+	w.sh(catchUp, 0)
+	w.sql("truncate orders")
+	w.source.add(order(2, 4))
+	w.sh(catchUp, 0)
+	w.wantAnswer(amountsByID, "2=4")
+	w.sh("twg reset --stream orders --delete --yes p.hcl", 2, "leave --delete out")
+	w.sh("twg reset --stream orders --yes p.hcl", 0)
+	w.sh(catchUp, 0)
+	w.wantAnswer(amountsByID, "1=3 2=4")
+}
+
+func TestSkipARecordOfATypedTable(t *testing.T) {
+	t.Parallel()
+	for mode, want := range map[string]struct {
+		code       int
+		says, rows string
+	}{"append": {0, "is durable", "1=1 2=2 3=3"}, "upsert": {1, "in order", "1=1 3=3"}} {
+		t.Run(mode, func(t *testing.T) {
+			w := gatingTable(t, mode)
+			w.source.add(order(1, 1), `{"pad":"`+large+`",`+order(2, 2)[1:], order(3, 3))
+			resend := w.suggested(w.sh(w.suggested(w.sh(catchUp, 1, "max_record_bytes"))+" --yes", 0))
+			w.sh(catchUp, 0)
+			w.sh(resend+" --yes", want.code, want.says)
+			w.wantAnswer(amountsByID, want.rows)
+		})
+	}
+}
