@@ -28,9 +28,9 @@ dist:
 	@rm -rf dist
 	@GO=$(GO) packaging/dist.sh dist $(TARGETS)
 
-# Real earthquakes from a broker of our own into Parquet files.
+# Real earthquakes from a broker of our own into a typed table, and the five strongest.
 run: build
-	@examples/quickstart.sh
+	@GO=$(GO) examples/quickstart.sh
 
 # Everything that shows that twg works; does its own set-up.
 test:

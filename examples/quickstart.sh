@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # What "make run" runs: a broker in a process of its own, with a week of real
-# earthquakes, and twg, which moves them into Parquet files and ends.
+# earthquakes, then twg, which makes a typed Parquet table of them, then a query.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -20,3 +20,4 @@ done
 
 echo "A broker with 1707 earthquakes serves at $address." >&2
 TWG_BROKERS=$address bin/twg run --until-caught-up examples/hcl/quickstart.hcl
+"${GO:-go}" run ./examples/strongest

@@ -38,7 +38,9 @@ packaging() { packaging/lint.sh; } # test/install, among the others, runs the ar
 alerts() { test/monitoring/check.sh; }
 quickstart() {
   make run | tee "$logs/run.txt"
-  grep -qx 'delivered 1707 records' "$logs/run.txt"
+  grep -qx 'delivered 1707 records' "$logs/run.txt" &&
+    grep -q '^The strongest of the 1707 earthquakes' "$logs/run.txt" &&
+    diff <(grep -A5 '^place  ' README.md) <(grep -A5 '^place  ' "$logs/run.txt")
 }
 
 faults() { go run ./test/faults -dir "out/${FUNCNAME[1]}" -seed "${SEED:-7}" "$@"; }

@@ -66,11 +66,11 @@ func givenUp(t *testing.T, plugins string) {
 	}
 }
 
-var hclBlock = regexp.MustCompile("(?s)```hcl\n(pipeline .*?)```")
+var hclBlock = regexp.MustCompile("(?s)```hcl\n((?:pipeline|contract) .*?)```")
 
 // pageExamples: the pipelines that pages show are valid too.
 func pageExamples(t *testing.T, plugins string) {
-	for _, page := range []string{"../../README.md", "../../docs/config.md"} {
+	for _, page := range []string{"../../README.md", "../../docs/config.md", "../../docs/tables.md"} {
 		text, err := os.ReadFile(page)
 		if err != nil {
 			t.Fatal(err)
@@ -106,6 +106,7 @@ func quickstart(t *testing.T, plugins string) {
 	defer broker.Close()
 	t.Setenv("TWG_BROKERS", broker.Addr)
 	t.Chdir(t.TempDir())
+	lookAtTopic(t, plugins, broker.Addr, file)
 	code, stdout, stderr := twg("--plugin-dir", plugins, "run", "--until-caught-up", file)
 	if code != exitOK || !strings.HasPrefix(stdout, "delivered 1707 records\n") {
 		t.Fatalf("exit code %d, stdout %q\n%s", code, stdout, stderr)

@@ -1,5 +1,5 @@
 # Every attribute of the host, most with their default, and what three plugins
-# offer besides. docs/config.md explains them.
+# offer besides. docs/config.md explains them. For contracts, see typed-postgres.hcl.
 
 plugin_dir   = "./bin"
 memory_limit = "2GiB"
