@@ -111,6 +111,9 @@ func quickstart(t *testing.T, plugins string) {
 	if code != exitOK || !strings.HasPrefix(stdout, "delivered 1707 records\n") {
 		t.Fatalf("exit code %d, stdout %q\n%s", code, stdout, stderr)
 	}
+	if !strings.Contains(stdout, "select * from read_parquet('out/earthquakes/*.parquet'") {
+		t.Errorf("no query that fits a typed table is suggested\n%s", stdout)
+	}
 	if sealed, _ := filepath.Glob("out/earthquakes/*.parquet"); len(sealed) == 0 {
 		t.Error("no file is there")
 	}

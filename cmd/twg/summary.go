@@ -35,6 +35,7 @@ type pipelineSummary struct {
 	Error       string          `json:"error,omitempty"`
 	lines       []string        // of the secondaries and tables, for people
 	recoverOnly bool
+	typed       bool
 }
 
 func (r *run) summary() summary {
@@ -45,7 +46,7 @@ func (r *run) summary() summary {
 		s.Bytes += status.Bytes
 		s.FirstRecordAt = earlier(s.FirstRecordAt, status.FirstRecord)
 		s.AllDurableAt = later(s.AllDurableAt, status.LastDurable)
-		one := pipelineSummary{Name: p.Name, Records: status.Records, Bytes: status.Bytes, Alarms: status.Alarms, Targets: r.targets(p.gate()), recoverOnly: p.source == nil}
+		one := pipelineSummary{Name: p.Name, Records: status.Records, Bytes: status.Bytes, Alarms: status.Alarms, Targets: r.targets(p.gate()), recoverOnly: p.source == nil, typed: p.gate().typed()}
 		for _, lane := range status.Secondaries {
 			one.Secondaries = append(one.Secondaries, newLaneSummary(lane, r.targetsOf(p, lane.Name)))
 			one.lines = append(one.lines, "secondary sink "+laneLine(lane))
@@ -131,7 +132,7 @@ func (r *run) writeDelivered(head string, p pipelineSummary) {
 			continue
 		}
 		fmt.Fprintf(r.app.stdout, "%sthey lie in %s\n", head, t)
-		for _, command := range lookAt(t) {
+		for _, command := range lookAt(t, p.typed) {
 			fmt.Fprintf(r.app.stdout, "%slook at them: %s\n", head, command)
 		}
 	}
