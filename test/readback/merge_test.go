@@ -29,7 +29,7 @@ func mergeSays(t *testing.T, want string, args ...string) {
 }
 
 // mergeOld merges a copy of a directory that has files of the release.
-func mergeOld(t *testing.T, old, dir string) {
+func mergeOld(t *testing.T, release, old, dir string) {
 	must(t, os.CopyFS(dir, os.DirFS(old)))
 	if out, err := mergeCommand(dir).CombinedOutput(); err == nil || !strings.Contains(string(out), "twg lake repair") {
 		t.Fatalf("a merge beside the release's _twg: %v, %s", err, out)
@@ -38,6 +38,8 @@ func mergeOld(t *testing.T, old, dir string) {
 	mergeSays(t, "would merge 8 files with 6012 rows into 1", "--dry-run", dir)
 	mergeSays(t, "merged 8 files", dir)
 	mergeSays(t, "nothing to merge", dir)
+	startWriter(t, release, dir, "zstd").deliver(0, 10, 10) // it knows what is held
+	repairSays(t, "repaired 1 of 2", dir)
 }
 
 func TestMergeIsKilledBesideAWriter(t *testing.T) {

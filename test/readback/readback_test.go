@@ -32,11 +32,12 @@ func TestOtherReadersAgree(t *testing.T) {
 
 	fresh, mixed, repaired := filepath.Join(root, "new"), filepath.Join(root, "mixed"), filepath.Join(root, "repaired")
 	writeNew(t, fresh)
-	upgraded(t, release(t), mixed, 375).deliver(half, all, 800)
+	release := release(t)
+	upgraded(t, release, mixed, 375).deliver(half, all, 800)
 	must(t, os.CopyFS(repaired, os.DirFS(mixed)))
 	repairSays(t, "repaired", repaired)
 	merged, typed := filepath.Join(root, "merged"), filepath.Join(root, "typed")
-	mergeOld(t, mixed, merged)
+	mergeOld(t, release, mixed, merged)
 	writeTyped(t, typed)
 
 	python, err := cache.Python("readback", "requirements.txt")

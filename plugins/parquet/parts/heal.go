@@ -32,15 +32,18 @@ func (f Folder) removeLeftovers(merged Part, leftovers []Part) (int, error) {
 	if len(leftovers) == 0 {
 		return 0, nil
 	}
-	file, err := f.Verified(merged)
+	file, err := f.Open(merged)
 	if err != nil {
 		return 0, err
 	}
 	defer file.Close()
 	if file.Footer.Typed != nil {
-		if leftovers, err = f.contained(leftovers, file.Footer); err != nil {
+		if leftovers, err = f.contained(leftovers, file.Footer); len(leftovers) == 0 {
 			return 0, err
 		}
+	}
+	if err := footer.CheckBody(file, file.Size()); err != nil {
+		return 0, f.Damaged(merged, err)
 	}
 	if err := f.SyncAnew(); err != nil {
 		return 0, err

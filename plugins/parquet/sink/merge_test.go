@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -12,13 +13,15 @@ import (
 
 	"github.com/twg-io/twg/plugins/parquet/dirlog"
 	"github.com/twg-io/twg/plugins/parquet/disk"
+	"github.com/twg-io/twg/plugins/parquet/linklog"
 	"github.com/twg-io/twg/sdk"
 )
 
 // hasFiles compares the names in a folder, without zeros in front and suffixes.
 func (w world) hasFiles(folder, want string) {
 	w.t.Helper()
-	if have := regexp.MustCompile(`\b0+|\.\w+`).ReplaceAllString(strings.Join(w.names(folder), " "), ""); have != want {
+	names := slices.DeleteFunc(w.names(folder), linklog.IsTemp)
+	if have := regexp.MustCompile(`\b0+|\.\w+`).ReplaceAllString(strings.Join(names, " "), ""); have != want {
 		w.t.Fatalf("files %s, want %s", have, want)
 	}
 }
@@ -136,4 +139,25 @@ func TestRawFilesOfDifferentDaysStayApart(t *testing.T) {
 	if merged := got(filepath.Glob(dir + "/*-*.parquet")); len(merged) != 2 {
 		t.Errorf("merged into %v", merged)
 	}
+}
+
+// A sleeper links a freed number and dies before it can take it back. A second one must not
+// take that file for the predecessor that it knew.
+func TestTwoSleepersLinkFreedNumbers(t *testing.T) {
+	w := world{t, disk.NewMem(), false}
+	first, second := w.start().fill(0, 1), w.start()
+	isLink := func(op string) bool { return op == "link" }
+	asleep, wake, answer := make(chan struct{}), make(chan struct{}), make(chan error)
+	first.at(0, isLink, func() {
+		second.fill(1, 2).at(0, isLink, func() { close(asleep); <-wake })
+		go func() { answer <- second.write(5, 6) }()
+		<-asleep
+		w.must(w.start().fill(2, 3, 4, 5).merge())
+		first.at(0, func(string) bool { return true }, first.process.Kill)
+	})
+	w.fails(first.write(1, 2), "dead")
+	w.hasFiles("", "1-5 2 6")
+	close(wake)
+	w.fails(<-answer, "is gone")
+	w.must(w.holds(0, 5))
 }
