@@ -27,7 +27,7 @@ func (s Settings) checkTyped() (diags sdk.Diagnostics) {
 	for _, c := range s.contracts {
 		if i := slices.IndexFunc(c.Columns, hasNanoseconds); i >= 0 {
 			problem(sdk.SeverityWarning, "mode", "Not every reader has nanoseconds", fmt.Sprintf(
-				`Column %q of contract %q is stored exactly, but DuckDB cuts instants to microseconds, and Spark needs spark.sql.legacy.parquet.nanosAsLong. Use "timestamp" if microseconds will do.`, c.Columns[i].Name, c.Name))
+				`Column %q of contract %q is stored exactly, but Spark may need spark.sql.legacy.parquet.nanosAsLong to open the table. Use "timestamp" if microseconds will do.`, c.Columns[i].Name, c.Name))
 		}
 	}
 	return diags
