@@ -80,6 +80,10 @@ func fill(ctx context.Context, address, topic, codec string, n int64) error {
 	begin := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	for i := range n {
 		r := records[i%distinct]
+		if topic == ordersTopic {
+			r.Key, r.Value = makeOrder(i, n)
+			r.Headers = nil // only the raw sinks would store them
+		}
 		r.Topic, r.Partition, r.Timestamp = topic, int32(i%partitions), begin.Add(time.Duration(i)*time.Millisecond)
 		client.Produce(ctx, &r, func(_ *kgo.Record, err error) {
 			if err != nil {

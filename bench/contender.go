@@ -89,5 +89,9 @@ func (b build) command(ctx context.Context, t task) (*exec.Cmd, error) {
 }
 
 func pipelineFile(t task) string {
-	return fmt.Sprintf(pipelineText, t.address, quoted(t.topics), t.group, t.place.sink(t))
+	contracts := ""
+	if p, ok := t.place.(interface{ contracts() string }); ok {
+		contracts = p.contracts()
+	}
+	return contracts + fmt.Sprintf(pipelineText, t.address, quoted(t.topics), t.group, t.place.sink(t))
 }

@@ -80,6 +80,7 @@ type rawTable struct {
 func (r rawTable) prepare(ctx context.Context, _ task) error {
 	for _, sql := range []string{
 		"drop table if exists " + tableName, "drop table if exists " + tableName + "_coverage",
+		"drop table if exists " + tableName + "_refused, " + tableName + "_deleted",
 		"drop schema if exists _twg cascade", "checkpoint",
 	} {
 		if _, err := r.database.conn.Exec(ctx, sql); err != nil {

@@ -47,6 +47,10 @@ var allCases = []benchCase{
 	{recoveryRow, "plain", "none", postgresSink, recoveryRow},
 	{flowRow, "plain", "none", parquetSink, flowRow},
 	{flowRow + "-postgres", "plain", "none", postgresSink, flowRow},
+	{decodeRow, ordersTopic, "none", "", decodeRow},
+	{appendRow + "-postgres", ordersTopic, "none", postgresSink, appendRow},
+	{upsertRow, ordersTopic, "none", postgresSink, upsertRow},
+	{appendRow + "-parquet", ordersTopic, "none", parquetSink, appendRow},
 }
 
 // topics are those that the case reads, all of one codec.

@@ -84,6 +84,12 @@ func (h *harness) measureScenario(ctx context.Context, c benchCase) (scenario, e
 		run, conclude = h.recoveryPair, concludeRecovery
 	case flowRow:
 		run, conclude = h.flowPair, concludeFlow
+	case decodeRow:
+		run, conclude = h.decodePair, concludeDecode
+	case appendRow:
+		run, conclude = h.appendPair, concludeTyped(ofRaw)
+	case upsertRow:
+		run, conclude = h.upsertPair, concludeTyped(ofLoop)
 	}
 	s := scenario{Name: c.name, Records: h.options.Records}
 	for i := range h.options.Runs {

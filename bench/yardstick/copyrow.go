@@ -26,21 +26,20 @@ func newCopyRows(r *reader) *copyRows {
 }
 
 func (c *copyRows) append(b []byte, r *kgo.Record) []byte {
+	b = c.appendOrigin(binary.BigEndian.AppendUint16(b, pgColumns), r)
+	return appendPGHeaders(appendPart(appendPart(b, r.Key), r.Value), r.Headers)
+}
+
+// appendOrigin appends the id, the stream, the position and the timestamp.
+func (c *copyRows) appendOrigin(b []byte, r *kgo.Record) []byte {
 	m := c.makers[r.Partition]
 	if m == nil {
 		m = c.add(r.Partition)
 	}
 	id := m.id(r.Offset, r.Value)
-	b = binary.BigEndian.AppendUint16(b, pgColumns)
 	b = appendPart(b, id[:])
 	b = append(b, c.streams[r.Partition]...)
-	b = binary.BigEndian.AppendUint32(b, 8)
-	b = binary.BigEndian.AppendUint64(b, uint64(r.Offset))
-	b = binary.BigEndian.AppendUint32(b, 8)
-	b = binary.BigEndian.AppendUint64(b, uint64(r.Timestamp.UnixMilli()))
-	b = appendPart(b, r.Key)
-	b = appendPart(b, r.Value)
-	return appendPGHeaders(b, r.Headers)
+	return appendWord(appendWord(b, uint64(r.Offset)), uint64(r.Timestamp.UnixMilli()))
 }
 
 func (c *copyRows) add(partition int32) *idMaker {

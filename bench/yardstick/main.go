@@ -28,6 +28,7 @@ type config struct {
 
 	dsn, table string // dsn is empty: files
 	rowsPerTx  int64
+	upsert     bool
 }
 
 // writeFunc drains the polls.
@@ -63,6 +64,7 @@ func main() {
 	flag.StringVar(&c.dsn, "dsn", "", "database to write to, instead of -dir")
 	flag.StringVar(&c.table, "table", "raw", "table to make there, in lower case")
 	flag.Int64Var(&c.rowsPerTx, "rows-per-tx", 5000, "rows of a transaction, about")
+	flag.BoolVar(&c.upsert, "upsert", false, "decode the bench's orders, and keep the newest of each id")
 	flag.Parse()
 	c.brokers = strings.Split(*brokers, ",")
 	s, err := run(context.Background(), c)

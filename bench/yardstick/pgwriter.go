@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
 )
 
 // pgBatch is what one transaction writes.
@@ -11,7 +13,12 @@ type pgBatch struct {
 	n     int64
 	rows  []byte
 	spans map[int32]span
-	from  time.Time // when its first record was read
+	keys  map[string]bool // nil: the rows are appended
+	from  time.Time       // when its first record was read
+}
+
+type rowEncoder interface {
+	append([]byte, *kgo.Record) []byte
 }
 
 // pgBatches are how many there are: one that is encoded, one that is written.
@@ -28,8 +35,12 @@ func (t *table) writeAll(ctx context.Context, c config, r *reader, polls <-chan 
 		free <- &pgBatch{}
 	}
 	offsets := make(chan map[int32]int64, 1)
+	var rows rowEncoder = newCopyRows(r)
+	if c.upsert {
+		rows = &orderRows{copyRows: newCopyRows(r)}
+	}
 	var wg sync.WaitGroup
-	wg.Go(func() { encode(ctx, c, newCopyRows(r), polls, free, full) })
+	wg.Go(func() { encode(ctx, c, rows, polls, free, full) })
 	wg.Go(func() {
 		for next := range offsets {
 			if err := r.commit(ctx, next); err != nil {
@@ -68,7 +79,7 @@ func (t *table) writeBatches(ctx context.Context, full <-chan *pgBatch, free cha
 }
 
 // encode fills batches, and closes full when polls or ctx are at their end.
-func encode(ctx context.Context, c config, rows *copyRows, polls <-chan poll, free <-chan *pgBatch, full chan<- *pgBatch) {
+func encode(ctx context.Context, c config, rows rowEncoder, polls <-chan poll, free <-chan *pgBatch, full chan<- *pgBatch) {
 	defer close(full)
 	for {
 		b, ok := receive(ctx, free)
@@ -76,6 +87,9 @@ func encode(ctx context.Context, c config, rows *copyRows, polls <-chan poll, fr
 			return
 		}
 		b.reset()
+		if c.upsert {
+			b.keys = make(map[string]bool, c.rowsPerTx+maxPoll)
+		}
 		more := true
 		for more && b.n < c.rowsPerTx {
 			var p poll
@@ -102,12 +116,15 @@ func (b *pgBatch) reset() {
 	*b = pgBatch{rows: append(b.rows[:0], copyHeader...), spans: map[int32]span{}}
 }
 
-func (b *pgBatch) add(rows *copyRows, p poll) {
+func (b *pgBatch) add(rows rowEncoder, p poll) {
 	if b.n == 0 {
 		b.from = p.at
 	}
 	for _, r := range p.records {
 		b.rows = rows.append(b.rows, r)
+		if b.keys != nil {
+			b.keys[string(r.Key)] = true
+		}
 		s, ok := b.spans[r.Partition]
 		if !ok {
 			s.From = r.Offset
