@@ -13,6 +13,7 @@ HOSTS  ?=
 SLEEPERS ?=
 POSITIONS ?=
 TOPOLOGY ?=
+MODE   ?=
 WHAT   ?= fast
 export ROWS RUNS ONLY PROFILE BASE
 
@@ -48,12 +49,14 @@ soak:
 # POSITIONS=store: named partitions, whose position the sink keeps; HOSTS=2: with rivals.
 # TOPOLOGY=raw-first: a host that ingests, two that recover, two secondaries; MUTANT=
 # no-fence, cover-before-receipt or no-live-floor.
+# TOPOLOGY=typed MODE=append or upsert: a typed table gates; MODE= with raw-first makes
+# the secondaries typed.
 # SLEEPERS=: after how many kills a host sleeps and wakes when another has taken over.
 faults:
 	@$(GO) run ./test/faults -seed $(SEED) $(if $(KILLS),-kills $(KILLS)) $(if $(MUTANT),-mutant $(MUTANT)) \
 	  $(if $(BROKER),-broker $(BROKER)) $(if $(SINK),-sink $(SINK)) $(if $(HOSTS),-hosts $(HOSTS)) \
 	  $(if $(POSITIONS),-positions $(POSITIONS)) $(if $(SLEEPERS),-sleepers $(SLEEPERS)) \
-	  $(if $(TOPOLOGY),-topology $(TOPOLOGY))
+	  $(if $(TOPOLOGY),-topology $(TOPOLOGY)) $(if $(MODE),-mode $(MODE))
 
 # Speed against a one-process yardstick; ROWS=, RUNS= and ONLY= shorten it.
 # BASE=COMMIT: this tree against that commit instead, side by side.

@@ -92,23 +92,21 @@ func postgresBlock(role string) string {
 }
 
 // readTable reads table and coverage whole.
-func (r *run) readTable(ctx context.Context, v *verdict, ends map[int32]int64) error {
+func (r *run) readTable(ctx context.Context, v *verdict, records []verify.Record, ends map[int32]int64, whole bool) error {
 	t := table.NewReader(r.db.DSN(""))
 	defer t.Close()
 	held, voids, err := t.Coverage(ctx)
 	if err != nil {
 		return err
 	}
-	outside := verify.Findings{Kind: "row outside of coverage"}
-	claimed := verify.Findings{Kind: "coverage"}
-	err = t.Rows(ctx, table.Raw, func(rows []verify.Row) {
-		v.rows.Add("the table", rows)
-		verify.Inside(&outside, "the table", rows, held)
-	})
+	if r.opt.typedGates() {
+		err = r.compareOrders(ctx, t, table.Raw, v.rows, records, whole)
+	} else {
+		err = compareRaw(ctx, t, v, held, ends)
+	}
 	if err != nil {
 		return err
 	}
-	v.rows.Claimed(&claimed, held, ends)
 	stale, err := t.Stale(ctx)
 	if err != nil {
 		return err
@@ -117,6 +115,18 @@ func (r *run) readTable(ctx context.Context, v *verdict, ends map[int32]int64) e
 	for _, s := range stale {
 		v.stale.Add("%s", s)
 	}
-	v.others = append(v.others, outside, claimed, verify.Spans(held, voids, r.watch.frontier()))
+	v.others = append(v.others, verify.Spans(held, voids, r.watch.frontier()))
 	return nil
+}
+
+func compareRaw(ctx context.Context, t *table.Reader, v *verdict, held []verify.Span, ends map[int32]int64) error {
+	outside := verify.Findings{Kind: "row outside of coverage"}
+	claimed := verify.Findings{Kind: "coverage"}
+	err := t.Rows(ctx, table.Raw, func(rows []verify.Row) {
+		v.rows.Add("the table", rows)
+		verify.Inside(&outside, "the table", rows, held)
+	})
+	v.rows.Claimed(&claimed, held, ends)
+	v.others = append(v.others, outside, claimed)
+	return err
 }

@@ -67,7 +67,7 @@ func (r *run) judge(ctx context.Context, stalled error) (*verdict, error) {
 	if r.db != nil {
 		ends, err := readback.Ends(ctx, r.broker.addr(), topicName)
 		if err == nil {
-			err = r.readTable(ctx, v, ends)
+			err = r.readTable(ctx, v, records, ends, promised == nil)
 		}
 		if err != nil {
 			return nil, err
@@ -81,8 +81,10 @@ func (r *run) judge(ctx context.Context, stalled error) (*verdict, error) {
 		}
 	}
 	r.checkWatch(ctx)
-	v.rows.Finish(promised)
-	v.led = r.watch.led(places(records))
+	if !r.opt.typedGates() {
+		v.rows.Finish(promised)
+	}
+	v.led = r.watch.led(r.opt.witnesses(records))
 	v.others = append(v.others, r.watch.rewound, r.watch.incomplete)
 	r.mu.Lock()
 	defer r.mu.Unlock()

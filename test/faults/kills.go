@@ -58,6 +58,11 @@ func (r *run) killAll(ctx context.Context, kills []schedule.Kill) (stalled error
 // between does what comes between kill n and the next: a host or a plugin that
 // sleeps.
 func (r *run) between(ctx context.Context, k *killer, n int) error {
+	if r.opt.typed() && n == (r.opt.kills+1)/2 {
+		if err := r.widenContract(ctx, k); err != nil {
+			return err
+		}
+	}
 	if r.opt.rawFirst() {
 		if err := r.betweenRawFirst(ctx, k, n); err != nil {
 			return err
@@ -113,7 +118,7 @@ func (r *run) sleeper(ctx context.Context, k *killer, n int) error {
 
 // caughtSoFar reports whether the watcher has seen a mutant's flaw already.
 func (r *run) caughtSoFar() bool {
-	return r.watch.doubled() > 0 || r.watch.stale() > 0 || r.lanes != nil && r.lanes.found() > 0 || r.watch.led(r.prod.Real()).Count > 0
+	return r.watch.doubled() > 0 || r.watch.stale() > 0 || r.lanes != nil && r.lanes.found() > 0 || !r.opt.typedGates() && r.watch.led(r.prod.Real()).Count > 0
 }
 
 // killEverything ends the host and every plugin that is still there, also

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"time"
@@ -52,26 +53,28 @@ func (r *run) readLanes(ctx context.Context, id verify.Topic, records []verify.R
 	if err := r.lanes.look(ctx); err != nil { // the last state, too
 		return nil, err
 	}
-	if err := t.Rows(ctx, table.Copy, func(rows []verify.Row) { v.copy.Add("the copy", rows) }); err != nil {
-		return nil, err
-	}
 	var err error
 	if v.ended, _, err = t.Ended(ctx); err != nil {
 		return nil, err
 	}
-	seen := r.readLake(v)
+	if whole && v.ended == 0 {
+		r.problem("harness", "no window was ever completed: nothing was rebuilt")
+	}
 	r.lanes.mu.Lock()
 	defer r.lanes.mu.Unlock()
 	v.looks = r.lanes.looks
-	v.others = append(v.others, r.lanes.cover, r.lanes.rules, r.lanes.unfenced, verify.Early(r.lanes.lake, seen, places(records)))
+	v.others = append(v.others, r.lanes.cover, r.lanes.rules, r.lanes.unfenced)
+	if r.opt.typed() {
+		return v, errors.Join(r.compareOrders(ctx, t, table.Copy, v.copy, records, whole), r.compareOrderFiles(ctx, v.lake, records, whole))
+	}
+	err = t.Rows(ctx, table.Copy, func(rows []verify.Row) { v.copy.Add("the copy", rows) })
+	seen := r.readLake(v)
+	v.others = append(v.others, verify.Early(r.lanes.lake, seen, places(records)))
 	if whole {
 		v.copy.Finish(nil)
 		v.lake.Finish(nil)
-		if v.ended == 0 {
-			r.problem("harness", "no window was ever completed: nothing was rebuilt")
-		}
 	}
-	return v, nil
+	return v, err
 }
 
 // readLake reads the directory's files.

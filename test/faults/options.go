@@ -27,6 +27,7 @@ type options struct {
 	sink          string
 	positions     string
 	topology      string
+	mode          string
 }
 
 func parseOptions(args []string, stderr io.Writer) (options, error) {
@@ -40,7 +41,8 @@ func parseOptions(args []string, stderr io.Writer) (options, error) {
 	fs.StringVar(&o.dir, "dir", "out/faults", "where binaries, logs and files go")
 	fs.IntVar(&o.perSecond, "rate", 800, "records produced a second")
 	fs.StringVar(&o.granularity, "granularity", "batch", "granularity of the pipeline: batch or record")
-	fs.StringVar(&o.topology, "topology", "one-sink", "one-sink, or raw-first: a host that ingests into a PostgreSQL table, two that rebuild two secondaries from it")
+	fs.StringVar(&o.topology, "topology", "one-sink", "one-sink; typed: a typed PostgreSQL table gates; or raw-first: a host that ingests into a PostgreSQL table, two that rebuild two secondaries from it")
+	fs.StringVar(&o.mode, "mode", "", "append or upsert: the mode of the typed table; with raw-first it makes the secondaries typed")
 	fs.IntVar(&o.sleepers, "sleepers", 20, "after how many kills a host is put to sleep, replaced and woken; 0: never")
 	fs.IntVar(&o.freeze, "freeze", 0, "after how many kills a plugin is stopped for good and must be replaced (about 20 s each); 0: never")
 	fs.StringVar(&o.broker, "broker", "fake", "fake: an in-process broker that is not killed; kafka: a real one, whose restarts are among the faults")
@@ -52,7 +54,10 @@ func parseOptions(args []string, stderr io.Writer) (options, error) {
 	if err := fs.Parse(args); err != nil {
 		return o, err
 	}
-	if o.rawFirst() {
+	if o.typedGates() && o.mode == "" {
+		o.mode = "append"
+	}
+	if o.rawFirst() || o.typedGates() {
 		o.sink = "postgres"
 	}
 	if o.kills == 0 {
@@ -77,8 +82,10 @@ func (o options) check(fs *flag.FlagSet) error {
 		return fmt.Errorf("-group-protocol %q is neither classic nor consumer", o.protocol)
 	case mutants[o.sink] == nil:
 		return fmt.Errorf("-sink %q is neither parquet nor postgres", o.sink)
-	case o.topology != "one-sink" && !o.rawFirst():
-		return fmt.Errorf("-topology %q is neither one-sink nor raw-first", o.topology)
+	case o.topology != "one-sink" && !o.rawFirst() && !o.typedGates():
+		return fmt.Errorf("-topology %q is none of one-sink, typed and raw-first", o.topology)
+	case o.typed() && (o.topology == "one-sink" || o.mode != "append" && o.mode != "upsert"):
+		return errors.New("-mode is append or upsert, with the topology typed or raw-first")
 	case o.rawFirst() && (o.hosts > 1 || o.named()):
 		return errors.New("-topology raw-first has hosts of its own, in one group")
 	case o.positions != "broker" && o.positions != "store":
@@ -129,6 +136,11 @@ func (o options) points() []schedule.Point {
 	if o.named() { // then a source stores nothing when it is told of a commit
 		points = slices.DeleteFunc(points, func(p schedule.Point) bool {
 			return p.Role == schedule.Source && (p.Name == "commit" || p.Name == "committed")
+		})
+	}
+	if o.mode == "upsert" { // such a secondary gets everything from the hosts that recover
+		points = slices.DeleteFunc(points, func(p schedule.Point) bool {
+			return p.Role == schedule.Secondary && p.Name != "write" && p.Name != "receipt"
 		})
 	}
 	return points

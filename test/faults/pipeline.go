@@ -1,9 +1,12 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+
+	"github.com/twg-io/twg/test/faults/orders"
 )
 
 const (
@@ -15,8 +18,8 @@ const (
 // writePipeline writes the file that the host runs. Everything is small and
 // quick: the budget holds few batches. Nobody gives up while the broker is away,
 // which may be long on a slow machine.
-func writePipeline(dir, broker, files string, opt options) (string, error) {
-	const text = `pipeline "faults" {
+func writePipeline(dir, broker, files string, opt options, wider bool) (string, error) {
+	const text = `%spipeline "faults" {
 %s  granularity   = %q
   memory_budget = "24MB"
   max_ack_delay = "250ms"
@@ -40,12 +43,17 @@ func writePipeline(dir, broker, files string, opt options) (string, error) {
 	case opt.sink == "postgres":
 		sink = postgresBlock("")
 	}
+	contract := ""
+	if opt.typed() {
+		contract, role, sink = orders.Contract(wider), role+"  contract      = \"orders\"\n", opt.withModes(sink)
+	}
 	from := groupLines(opt.protocol)
 	if opt.named() {
 		from = fmt.Sprintf("      partitions         = [\"0-%d\"]\n", partitions-1)
 	}
 	path := filepath.Join(dir, "pipeline.hcl")
-	return path, os.WriteFile(path, fmt.Appendf(nil, text, role, opt.granularity, broker, topicName, from, sink), 0o644)
+	err := os.WriteFile(path+".new", fmt.Appendf(nil, text, contract, role, opt.granularity, broker, topicName, from, sink), 0o644)
+	return path, errors.Join(err, os.Rename(path+".new", path)) // a host may be starting
 }
 
 // groupLines let a member that was killed be missed soon.

@@ -130,13 +130,14 @@ func (r *run) all(ctx context.Context, bin string, kills []schedule.Kill) (*verd
 	wg.Go(func() { r.watch.run(background) })
 	if r.opt.rawFirst() {
 		r.lanes = newLaneWatch(r.db.DSN(""), func() int { return filesBelow(r.files) })
+		r.lanes.reader.TypedCopy = r.opt.typed()
 		wg.Go(func() { r.lanes.run(background) })
 	}
 	return r.underLoad(ctx, kills)
 }
 
 func (r *run) startHost(bin, socket string) error {
-	file, err := writePipeline(r.dir, r.broker.addr(), r.files, r.opt)
+	file, err := writePipeline(r.dir, r.broker.addr(), r.files, r.opt, false)
 	if err != nil {
 		return err
 	}
@@ -175,7 +176,7 @@ func (r *run) underLoad(ctx context.Context, kills []schedule.Kill) (*verdict, e
 	var err error
 	r.prod, err = produce.New(produce.Config{
 		Brokers: []string{r.broker.addr()}, Topic: topicName, Partitions: partitions,
-		Seed: r.opt.seed, PerSecond: r.opt.perSecond, LargeAfter: []time.Duration{3 * time.Second, 15 * time.Second},
+		Orders: r.opt.typed(), Seed: r.opt.seed, PerSecond: r.opt.perSecond, LargeAfter: []time.Duration{3 * time.Second, 15 * time.Second},
 	})
 	if err != nil {
 		return nil, err
@@ -189,9 +190,9 @@ func (r *run) underLoad(ctx context.Context, kills []schedule.Kill) (*verdict, e
 	})
 	stalled := r.killAll(ctx, kills)
 	stop()
-	wg.Wait()
-	if ctx.Err() != nil {
+	if ctx.Err() != nil { // the producer may wait for a broker that stays away now
 		return nil, errors.New("interrupted")
 	}
+	wg.Wait()
 	return r.judge(ctx, stalled)
 }

@@ -8,6 +8,8 @@ import (
 	"math/rand/v2"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/twg-io/twg/test/faults/orders"
 )
 
 // largeBytes is the value of a record that no ordinary batch can hold.
@@ -30,6 +32,14 @@ func Large(seed uint64, n int64, topic string, partition int32) *kgo.Record {
 	r := Content(seed, n, topic, 1)
 	r.Partition = partition
 	r.Value = fill(rand.New(rand.NewPCG(seed, uint64(n))), n, largeBytes)
+	return r
+}
+
+// shaped is record n as the run wants it.
+func (p *Producer) shaped(n int64, r *kgo.Record) *kgo.Record {
+	if p.cfg.Orders {
+		orders.Rewrite(p.cfg.Seed, n, r)
+	}
 	return r
 }
 

@@ -20,7 +20,7 @@ func (p *Producer) portion(ctx context.Context, rng *rand.Rand, n *int64, count 
 	*n += int64(count)
 	if how > 1 {
 		for i := first; i < *n; i++ {
-			p.send(ctx, p.plain, Content(p.cfg.Seed, i, p.cfg.Topic, p.cfg.Partitions), p.landed)
+			p.send(ctx, p.plain, p.shaped(i, Content(p.cfg.Seed, i, p.cfg.Topic, p.cfg.Partitions)), p.landed)
 		}
 		return
 	}
@@ -35,7 +35,7 @@ func (p *Producer) transaction(ctx context.Context, from, next int64, commit boo
 	var mu sync.Mutex
 	var places []verify.Place
 	for i := from; i < next; i++ {
-		p.send(ctx, p.txn, Content(p.cfg.Seed, i, p.cfg.Topic, p.cfg.Partitions), func(r *kgo.Record) {
+		p.send(ctx, p.txn, p.shaped(i, Content(p.cfg.Seed, i, p.cfg.Topic, p.cfg.Partitions)), func(r *kgo.Record) {
 			mu.Lock()
 			defer mu.Unlock()
 			places = append(places, place(r))

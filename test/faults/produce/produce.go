@@ -19,6 +19,8 @@ type Config struct {
 	Topic      string
 	Partitions int32
 	Seed       uint64
+	// Orders: the records are JSON for a contract, not noise.
+	Orders bool
 	// PerSecond is the rate of records, all partitions together.
 	PerSecond int
 	// LargeAfter are the moments, from the beginning, of the 5 MB records.
@@ -89,7 +91,7 @@ func (p *Producer) Run(ctx context.Context) error {
 		p.portion(out, rng, &n, portion)
 		if large < len(p.cfg.LargeAfter) && time.Since(begun) > p.cfg.LargeAfter[large] {
 			large++
-			p.send(out, p.plain, Large(p.cfg.Seed, n, p.cfg.Topic, rng.Int32N(p.cfg.Partitions)), p.landed)
+			p.send(out, p.plain, p.shaped(n, Large(p.cfg.Seed, n, p.cfg.Topic, rng.Int32N(p.cfg.Partitions))), p.landed)
 			n++
 		}
 		select {

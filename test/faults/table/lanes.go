@@ -50,7 +50,9 @@ func (r *Reader) WatchWindows(ctx context.Context) (ready bool, err error) {
 		if err != nil || !ready {
 			return err
 		}
-		_, err = c.Exec(ctx, claimsSQL)
+		if _, err = c.Exec(ctx, claimsSQL); err == nil && r.TypedCopy {
+			_, err = c.Exec(ctx, orderIndex)
+		}
 		return err
 	})
 	return ready && err == nil, err
@@ -151,7 +153,7 @@ func (r *Reader) Lanes(ctx context.Context, lane string, known []verify.Span) (o
 			if err := out.read(ctx, tx); err != nil {
 				return fmt.Errorf("read the secondaries' state: %w", err)
 			}
-			out.Missing, err = missing(ctx, tx, verify.Beyond(out.Held[lane], known))
+			out.Missing, err = r.missing(ctx, tx, verify.Beyond(out.Held[lane], known))
 			return err
 		})
 	})
@@ -184,10 +186,16 @@ func (l *LaneState) read(ctx context.Context, tx pgx.Tx) error {
 	return err
 }
 
-func missing(ctx context.Context, tx pgx.Tx, spans []verify.Span) (out []verify.Place, err error) {
+const missingRow = `select r."partition", r."position" from ` + Raw + ` r where r."partition" = $1 and r."position" >= $2 and r."position" < $3
+	and not exists (select from ` + Copy + ` c where c."_twg_record_id" = r."_twg_record_id") limit 1000`
+
+func (r *Reader) missing(ctx context.Context, tx pgx.Tx, spans []verify.Span) (out []verify.Place, err error) {
+	query := missingRow
+	if r.TypedCopy {
+		query = missingWitness
+	}
 	for _, s := range spans {
-		rows, err := tx.Query(ctx, `select r."partition", r."position" from `+Raw+` r where r."partition" = $1 and r."position" >= $2 and r."position" < $3
-			and not exists (select from `+Copy+` c where c."_twg_record_id" = r."_twg_record_id") limit 1000`, s.Partition, s.From, s.Next)
+		rows, err := tx.Query(ctx, query, s.Partition, s.From, s.Next)
 		if err != nil {
 			return nil, err
 		}

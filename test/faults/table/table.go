@@ -31,6 +31,11 @@ type Reader struct {
 	conn *pgx.Conn
 	// indexed: the table has the index that Held uses.
 	indexed bool
+	// prefix begins the names of its columns partition and position.
+	prefix string
+
+	// TypedCopy: the secondary's table holds orders.
+	TypedCopy bool
 }
 
 // NewReader reads the database that dsn names.
@@ -67,8 +72,8 @@ func (r *Reader) Held(ctx context.Context, partition int32, from, next int64, at
 		if there, err := r.there(ctx, c); err != nil || !there {
 			return err
 		}
-		rows, err := c.Query(ctx, `select "position" from `+Raw+` where "partition" = $1 and "position" >= $2 and "position" < $3
-			and coalesce(pg_xact_commit_timestamp(xmin) <= $4, true)`, partition, from, next, at)
+		rows, err := c.Query(ctx, fmt.Sprintf(`select "%[1]sposition" from `+Raw+` where "%[1]spartition" = $1 and "%[1]sposition" >= $2 and "%[1]sposition" < $3
+			and coalesce(pg_xact_commit_timestamp(xmin) <= $4, true)`, r.prefix), partition, from, next, at)
 		if err != nil {
 			return err
 		}
@@ -89,8 +94,15 @@ func (r *Reader) there(ctx context.Context, c *pgx.Conn) (bool, error) {
 	if err != nil || !table {
 		return false, err
 	}
+	typed, err := r.HasColumn(ctx, Raw, "_twg_position")
+	if err != nil {
+		return false, err
+	}
+	if typed {
+		r.prefix = "_twg_"
+	}
 	if !index {
-		if _, err := c.Exec(ctx, `create index if not exists faults_place on `+Raw+` ("partition", "position")`); err != nil {
+		if _, err := c.Exec(ctx, fmt.Sprintf(`create index if not exists faults_place on `+Raw+` ("%[1]spartition", "%[1]sposition")`, r.prefix)); err != nil {
 			return false, err
 		}
 	}

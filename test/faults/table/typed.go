@@ -1,0 +1,42 @@
+package table
+
+import (
+	"context"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/twg-io/twg/test/faults/orders"
+)
+
+// Orders reads a typed table and its refused records. A note stands in "other" if
+// the row was last written under the narrower contract.
+func (r *Reader) Orders(ctx context.Context, from string) (out []orders.Row, err error) {
+	err = r.with(ctx, func(c *pgx.Conn) error {
+		rows, _ := c.Query(ctx, `select _twg_partition, _twg_position, id, state, coalesce(other->>'note', to_jsonb(t)->>'note', ''), amount, '', null::bytea from `+from+` t
+			union all select "partition", "position", convert_from(key, 'UTF8'), '', '', 0, reason, payload from `+from+`_refused`)
+		var o orders.Row
+		var payload []byte
+		_, err := pgx.ForEachRow(rows, []any{&o.Partition, &o.Position, &o.ID, &o.State, &o.Note, &o.Amount, &o.Reason, &payload}, func() error {
+			o.Payload = string(payload)
+			out = append(out, o)
+			return nil
+		})
+		return err
+	})
+	return out, err
+}
+
+// HasColumn reports whether a table is there and has a column.
+func (r *Reader) HasColumn(ctx context.Context, table, column string) (has bool, err error) {
+	err = r.with(ctx, func(c *pgx.Conn) error {
+		return c.QueryRow(ctx, "select exists (select from pg_attribute where attrelid = to_regclass($1) and attname = $2)", table, column).Scan(&has)
+	})
+	return has, err
+}
+
+// missingWitness selects the witnesses of a span of raw that a typed copy lacks.
+const missingWitness = `select r."partition", r."position" from ` + Raw + ` r where r."partition" = $1 and r."position" >= $2 and r."position" < $3
+	and r.key like '` + orders.WitnessPrefix + `%' and not exists (select from ` + Copy + ` c where c.id = convert_from(r.key, 'UTF8')) limit 1000`
+
+// orderIndex spares that query a scan of the copy.
+const orderIndex = "create index if not exists faults_order on " + Copy + " (id)"
