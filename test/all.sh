@@ -24,14 +24,14 @@ lint_tagged() {
 fetch() { go run ./test/services/cmd fetch; }
 
 # The fuzz targets' seeds run with the tests. Packages that need a server start it, so
-# each package runs once. The linter has run vet.
+# each package runs once.
 with_race=(./host/... ./sdk/... ./internal/wire/...)
 # These only compute, or test the tests, and the detector makes them ten times slower.
 computing='^Test(WorldHasTeeth|WorldRepeats|.*Sawtooth|TooDeep|WrongSinksFail|WrongSourcesFail)$|^TestRightPluginsPass$/^sink'
-race() { go test -vet=off -race -short -timeout 20m -skip "$computing" "${with_race[@]}"; }
-computing() { go test -vet=off -run "$computing" ./host/pipeline ./host/flow ./host/config ./sdk/plugintest; }
+race() { go test -race -short -timeout 20m -skip "$computing" "${with_race[@]}"; }
+computing() { go test -run "$computing" ./host/pipeline ./host/flow ./host/config ./sdk/plugintest; }
 others() {
-  go test -vet=off -p 3 -tags services -timeout 20m $(comm -23 <(go list ./... | sort) <(go list "${with_race[@]}" | sort))
+  go test -p 3 -tags services -timeout 20m $(comm -23 <(go list ./... | sort) <(go list "${with_race[@]}" | sort))
 }
 
 packaging() { packaging/lint.sh; } # test/install, among the others, runs the archive
@@ -48,8 +48,9 @@ kills() { faults -kills 10; }
 kills_two_hosts() { faults -kills 10 -broker kafka -hosts 2; }
 kills_postgres() { faults -kills 5 -broker kafka -sink postgres -sleepers 4; }
 kills_raw_first() { faults -kills 10 -topology raw-first; }
+kills_typed() { faults -kills 6 -topology typed -mode upsert -sleepers 0; }
 
-world() { GOGC=400 go test -vet=off ./host/pipeline -run 'World$' -steps 100000 -timeout 30m; }
+world() { GOGC=400 go test ./host/pipeline -run 'World$' -steps 100000 -timeout 30m; }
 mutants() { test/mutants.sh; }
 
 test/setup.sh
@@ -71,5 +72,6 @@ step kills_two_hosts
 step mutants
 step kills_postgres
 step kills_raw_first
+step kills_typed
 finish
 printf '\nAll of it passed, in %s s.\n' "$SECONDS"

@@ -11,8 +11,13 @@ faults() { go run ./test/faults -dir "out/${FUNCNAME[1]}" -seed "${SEED:-7}" "$@
 kills() { faults -kills 100; }
 kills_two_hosts() { faults -kills 100 -broker kafka -hosts 2; }
 kills_postgres() { faults -kills 100 -broker kafka -sink postgres; }
-kills_named() { faults -kills 50 -positions store -hosts 2; }
+kills_named() { faults -kills 100 -positions store -hosts 2; }
 kills_raw_first() { faults -kills 100 -topology raw-first; }
+kills_append() { faults -kills 100 -topology typed -mode append; }
+kills_upsert() { faults -kills 100 -topology typed -mode upsert -hosts 2; }
+kills_typed_secondaries() { faults -kills 100 -topology raw-first -mode upsert; }
+# Tests with the tag "soak" have names that begin with TestSoak.
+slow_tests() { go test -tags services,soak -timeout 30m -run '^TestSoak' $(git grep -lE '^//go:build .*soak' -- '*.go' | xargs dirname | sort -u | sed 's|^|./|'); }
 world() { GOGC=400 go test ./host/pipeline -run 'World$' -steps 1000000 -seed "${SEED:-0}" -timeout 60m; }
 mutants() { test/mutants.sh all; }
 
@@ -20,8 +25,12 @@ test/setup.sh
 step kills_postgres
 step kills_two_hosts
 step kills_raw_first
+step kills_typed_secondaries
 step mutants
 step world
+step kills_upsert
+step kills_append
+step slow_tests
 step kills
 step kills_named
 finish

@@ -8,6 +8,10 @@
 
 BESIDE=${BESIDE:-3}
 export TWG_TEST_CACHE=${TWG_TEST_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/twg-test}
+# Clones share what was compiled, but no test results. Nobody debugs these programs, and
+# the linter runs vet.
+GOFLAGS="$(go env GOFLAGS) -trimpath -count=1 -gcflags=all=-dwarf=false -vet=off '-toolexec=env GOGC=400'"
+export GOFLAGS
 logs=$PWD/test/.cache/log
 declare -A running=() began=() wanted=()
 failure=()
