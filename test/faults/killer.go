@@ -44,6 +44,9 @@ type killer struct {
 	// must end.
 	named    bool
 	database *database // the sink's, if it has one
+	// typed: the gating table has no key, or is written through another, so a sleeper
+	// holds the same in a small COPY as in a large one.
+	typed bool
 	// recovery is the place of the host that recovers and that a kill is about;
 	// 0: none does.
 	recovery int

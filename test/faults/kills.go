@@ -17,7 +17,7 @@ func (r *run) killAll(ctx context.Context, kills []schedule.Kill) (stalled error
 	k := &killer{
 		hosts: r.hosts, ctl: r.ctl, watch: r.watch, tally: r.tally, problem: r.problem,
 		services: map[schedule.Role]service{}, place: rand.New(rand.NewPCG(r.opt.seed, 3)),
-		rng: rand.New(rand.NewPCG(r.opt.seed, 2)), named: r.opt.named(), database: r.db,
+		rng: rand.New(rand.NewPCG(r.opt.seed, 2)), named: r.opt.named(), database: r.db, typed: r.opt.typedGates(),
 	}
 	defer k.orphans.Wait()
 	if s, ok := r.broker.(service); ok {

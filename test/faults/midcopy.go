@@ -67,7 +67,7 @@ func (k *killer) atCopy(ctx context.Context) (control.Reached, error) {
 			k.problem("mid-copy", "no COPY with rows in the table was seen within %s", largeWithin)
 			return control.Reached{}, nil
 		}
-		if k.hasWritten(wait, held) {
+		if k.typed || k.hasWritten(wait, held) {
 			return r, nil
 		}
 		k.ctl.Release(r)

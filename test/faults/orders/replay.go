@@ -2,6 +2,7 @@ package orders
 
 import (
 	"encoding/json"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -14,6 +15,9 @@ type Row struct {
 	ID, State, Note string
 	Amount          int64
 	Reason, Payload string
+	// replaced marks a row that the table refuses and a later one replaces. If both are
+	// in one transaction the table never sees it, and it is not among the refused.
+	replaced bool
 }
 
 // Table says how a sink treats records.
@@ -22,20 +26,29 @@ type Table struct{ Upserts, RefusesNUL bool }
 // Replay returns what the table and its refused records must be after records,
 // which are in the order of their partitions.
 func (t Table) Replay(records []verify.Record) map[verify.Place]Row {
-	want, newest := map[verify.Place]Row{}, map[string]verify.Place{}
+	want, ofKey := map[verify.Place]Row{}, map[string][]verify.Place{}
 	for _, r := range records {
 		row, kept := t.outcome(r)
 		if t.Upserts && row.Reason == "" {
-			if before, ok := newest[string(r.Key)]; ok {
-				delete(want, before)
-			}
-			newest[string(r.Key)] = r.Place
+			replace(want, ofKey[row.ID])
 		}
 		if kept {
-			want[r.Place] = row
+			want[r.Place], ofKey[row.ID] = row, append(ofKey[row.ID], r.Place)
 		}
 	}
 	return want
+}
+
+func replace(want map[verify.Place]Row, earlier []verify.Place) {
+	for _, place := range earlier {
+		switch row := want[place]; row.Reason {
+		case "":
+			delete(want, place)
+		case "sink":
+			row.replaced = true
+			want[place] = row
+		}
+	}
 }
 
 func (t Table) outcome(r verify.Record) (row Row, kept bool) {
@@ -68,13 +81,13 @@ func Compare(found *verify.Rows, got []Row, want map[verify.Place]Row, whole boo
 			found.Duplicated.Add("%s has two outcomes", row.Place)
 		case !wanted && whole:
 			found.Extra.Add("%s, key %s, was replaced, deleted, filtered or aborted", row.Place, row.ID)
-		case wanted && w != row:
+		case wanted && !slices.Equal(w.texts(), row.texts()):
 			found.Wrong.Add("%s is %.40q, not %.40q", row.Place, row.texts(), w.texts())
 		}
 		seen[row.Place] = true
 	}
 	for place, w := range want {
-		if whole && !seen[place] {
+		if whole && !seen[place] && !w.replaced {
 			found.Lost.Add("%s, key %s, has no outcome", place, w.ID)
 		}
 	}
