@@ -14,6 +14,7 @@ type document struct {
 	tokens  []maskable
 	visible []hcl.Range
 	secrets *Secrets
+	uses    *variableUses
 
 	doubts    []doubt
 	pipelines []hcl.Range

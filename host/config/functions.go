@@ -53,6 +53,9 @@ func envFunction(env Env, doc *document) function.Function {
 		Impl: func(args []cty.Value, _ cty.Type) (cty.Value, error) {
 			name := args[0].AsString()
 			if v, ok := env.LookupEnv(name); ok {
+				if doc.uses.isPublic(name, v) {
+					return cty.StringVal(v).Mark(sensitive{}), nil // unmarked, it would uncover an equal secret
+				}
 				return markSecret(doc.secrets, v), nil
 			}
 			if len(args) == 2 {

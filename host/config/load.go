@@ -27,6 +27,7 @@ func Load(filename string, src []byte, env Env) (*Config, Diagnostics) {
 	if body == nil {
 		return c, d.diags
 	}
+	d.doc.uses = usesIn(body, d.doc.src)
 	d.functions, d.mode = functions(env, d.doc), env.Mode
 	d.file(body, c)
 	d.unusedContracts(c)

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// What env() returns is in nothing that is printed: not as a topic's name in
+// A secret from env() is in nothing that is printed: not as a topic's name in
 // the progress, and not as a path in an error that a log line quotes. With
 // --log-format json every line is JSON.
 func TestSecretsStayHidden(t *testing.T) {
@@ -20,13 +20,13 @@ func TestSecretsStayHidden(t *testing.T) {
 		t.Fatal(err)
 	}
 	file := filepath.Join(t.TempDir(), "pipeline.hcl")
-	hidden := strings.NewReplacer(fmt.Sprintf("[%q]", topic), `[env("CASE_TOPIC")]`, fmt.Sprintf("%q", w.dir), `env("CASE_DIR")`).Replace(string(text))
+	hidden := strings.NewReplacer(fmt.Sprintf("[%q]", topic), `[env("SECRET_TOPIC")]`, fmt.Sprintf("%q", w.dir), `env("SECRET_DIR")`).Replace(string(text))
 	if err := os.WriteFile(file, []byte(hidden), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	t.Setenv("CASE_TOPIC", topic)
+	t.Setenv("SECRET_TOPIC", topic)
 	for dir, want := range map[string]int{w.dir + `"quoted\`: 0, `/proc/no"such\place`: 3} {
-		t.Setenv("CASE_DIR", dir)
+		t.Setenv("SECRET_DIR", dir)
 		p := start(t, "--log-format", "json", "--log-level", "debug", "--connect-timeout", "1s", "--until-caught-up", file)
 		if code := p.End(); code != want {
 			t.Errorf("exit code %d, want %d\n%s", code, want, p.Said())
