@@ -69,26 +69,52 @@ func (p *pass) discard(tn *turn) {
 	p.out.begin(tn)
 }
 
-// findCopy tries the two newest rotated files: the newest may be an archive of the
-// other that is not complete yet. It returns nil if neither is a copy.
-func (p *pass) findCopy(ctx context.Context, tn *turn) *content.Reader {
+// findCopy returns the rotation that continues what was delivered, or nil. It warns
+// of the copies that later cuts have left.
+func (p *pass) findCopy(ctx context.Context, tn *turn) (in *content.Reader) {
 	if info, err := os.Stat(tn.path); err != nil || seenAs(info).inode != p.table.snapshot(tn.file).known.inode {
 		return nil // it was renamed or deleted, not cut
 	}
-	found := p.rotationsOf(tn.path, listings{}, 2)
-	if len(found) == 2 && strings.HasPrefix(found[0].path, found[1].path+".") {
-		slices.Reverse(found)
+	found := slices.DeleteFunc(p.rotationsOf(tn.path, listings{}), func(c rotation) bool { return c.mtime.Before(tn.modified) })
+	var chosen rotation
+	var doubtful []string
+	found = withoutArchives(found)
+	for _, c := range found[:min(len(found), recentRotations)] {
+		if other := p.openCopy(ctx, tn, c); in == nil {
+			in, chosen = other, c
+		} else if other != nil { // both begin with all that was delivered
+			other.Close()
+			doubtful = append(doubtful, c.path)
+		}
 	}
 	for _, c := range found {
-		in, err := content.Open(c.path, c.path)
-		if err != nil {
-			continue
+		if (in == nil || c.mayFollow(chosen)) && !slices.Contains(doubtful, c.path) {
+			doubtful = append(doubtful, c.path)
 		}
-		head, _, _ := readHead(in, p.layout.headLines()) // a damaged one has another hash
-		if !c.mtime.Before(tn.modified) && strings.HasSuffix(tn.file.stream.Incarnation, hashOf(head)) && in.IsCopy(ctx, tn.witness) {
-			return in
-		}
-		in.Close()
 	}
+	p.warnOfUnread(tn.file.as, doubtful)
+	return in
+}
+
+// withoutArchives leaves out app.log.1.gz beside app.log.1: it may not be complete yet.
+func withoutArchives(all []rotation) []rotation {
+	plain := map[string]bool{}
+	for _, c := range all {
+		plain[c.label] = plain[c.label] || !content.Compressed(c.path)
+	}
+	return slices.DeleteFunc(all, func(c rotation) bool { return content.Compressed(c.path) && plain[c.label] })
+}
+
+// openCopy returns nil unless c holds what was delivered of the turn's file.
+func (p *pass) openCopy(ctx context.Context, tn *turn, c rotation) *content.Reader {
+	in, err := content.Open(c.path, c.path)
+	if err != nil {
+		return nil
+	}
+	head, _, _ := readHead(in, p.layout.headLines()) // a damaged one has another hash
+	if strings.HasSuffix(tn.file.stream.Incarnation, hashOf(head)) && in.IsCopy(ctx, tn.witness) {
+		return in
+	}
+	in.Close()
 	return nil
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// lineage is a log with its recent rotations. Where the host starts their streams
+// lineage is a log with its rotations. Where the host starts their streams
 // tells which of them came and went while twg was not running. The table guards
 // the files.
 type lineage struct {
@@ -17,7 +17,8 @@ type lineage struct {
 
 type ancestor struct {
 	rotation
-	file *file // nil: compressed or not readable
+	file   *file // nil: compressed, not readable or not recent
+	passed bool  // its stream was ended unread
 }
 
 func (a ancestor) begun() bool { return a.file != nil && a.file.begun }
@@ -25,8 +26,12 @@ func (a ancestor) begun() bool { return a.file != nil && a.file.begun }
 // missed reports whether a was written after a rotation that the sink has begun,
 // and is no copy.
 func (l *lineage) missed(a ancestor) bool {
-	return a.file != nil && !l.mayBeCopy(a.file) &&
-		slices.ContainsFunc(l.past, func(o ancestor) bool { return o.begun() && o.mtime.Before(a.mtime) })
+	return a.file != nil && !l.mayBeCopy(a.file) && l.followsBegun(a)
+}
+
+func (l *lineage) followsBegun(a ancestor) bool {
+	recent := l.past[max(0, len(l.past)-recentRotations):]
+	return slices.ContainsFunc(recent, func(o ancestor) bool { return o.begun() && a.mayFollow(o.rotation) })
 }
 
 func (l *lineage) mayBeCopy(f *file) bool {
@@ -41,12 +46,12 @@ func (l *lineage) has(such func(*file) bool) bool {
 
 // doubtful lists the rotations that are not read although the sink may lack them.
 func (l *lineage) doubtful() (paths []string) {
-	first := slices.IndexFunc(l.past, ancestor.begun)
-	if first < 0 && l.live != nil && l.live.begun {
+	known := slices.ContainsFunc(l.past, ancestor.begun)
+	if !known && l.live != nil && l.live.begun {
 		return nil // they were named when the live file was new
 	}
-	for _, a := range l.past[first+1:] {
-		if a.size > 0 && !a.begun() && !l.missed(a) {
+	for _, a := range slices.Backward(l.past) {
+		if !a.begun() && (!known || l.followsBegun(a)) && (a.passed || !l.missed(a)) {
 			paths = append(paths, a.path)
 		}
 	}
@@ -62,8 +67,12 @@ func (t *table) passesOver(ctx context.Context, tn *turn) (over bool, err error)
 	}
 	i := slices.IndexFunc(l.past, func(a ancestor) bool { return a.file == tn.file })
 	err = t.await(ctx, func() bool {
+		if l.has(func(f *file) bool { return f.fresh }) {
+			return false
+		}
 		over = !l.missed(l.past[i])
-		return !l.has(func(f *file) bool { return f.fresh })
+		l.past[i].passed = over
+		return true
 	})
 	return over, err
 }
@@ -71,9 +80,15 @@ func (t *table) passesOver(ctx context.Context, tn *turn) (over bool, err error)
 // warnOfMissed names the doubtful rotations of each log whose streams have all started.
 func (r *reader) warnOfMissed() {
 	for name, paths := range r.table.takeDoubtful() {
+		r.warnOfUnread(name, paths)
+	}
+}
+
+func (r *reader) warnOfUnread(name string, paths []string) {
+	if len(paths) > 0 {
 		r.log.Warn("rotated files are not read, and twg cannot tell whether the sink has their lines; "+
-			"if it lacks them, or those of older rotations, copy the files to new names that the pattern matches",
-			"file", name, "rotated", strings.Join(paths, ", "))
+			"if it lacks them, copy the files to new names that the pattern matches",
+			"file", name, "count", len(paths), "rotated", strings.Join(paths[:min(len(paths), recentRotations)], ", "))
 	}
 }
 

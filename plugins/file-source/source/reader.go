@@ -61,6 +61,7 @@ func (r *reader) Start(ctx context.Context, starts []sdk.Start) error {
 		}
 	}
 	defer r.warnOfMissed()
+	defer r.warnOfMissed() // a short run ends before the next look
 	return r.table.start(ctx, starts)
 }
 

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -19,8 +20,33 @@ func matchesRotated(pattern string) bool { return strings.HasSuffix(pattern, "lo
 
 // rotation is a file whose name says that it once was another.
 type rotation struct {
-	path string
+	path  string
+	label string // the suffix, without that of its compression
 	seen
+}
+
+// mayFollow reports whether r is newer than o by its time or by its name. Neither
+// can be trusted alone: a late writer touches an old file, and some programs count up.
+func (r rotation) mayFollow(o rotation) bool {
+	switch {
+	case r.mtime.After(o.mtime):
+		return true
+	case r.isDated() && o.isDated():
+		return r.label > o.label
+	case r.number() >= 0 && o.number() >= 0:
+		return r.number() < o.number()
+	}
+	return r.path != o.path && r.mtime.Equal(o.mtime)
+}
+
+func (r rotation) isDated() bool { return len(r.label) >= len("-260131") }
+
+// number is the 2 of app.log.2, or -1.
+func (r rotation) number() int {
+	if n, err := strconv.Atoi(strings.TrimLeft(r.label, ".-")); err == nil && !r.isDated() {
+		return n
+	}
+	return -1
 }
 
 // listings caches the entries of directories.
@@ -35,9 +61,9 @@ func (l listings) after(dir, name string) []os.DirEntry {
 	return l[dir][i:]
 }
 
-// rotationsOf returns a file's newest rotations, except those that the pattern
-// matches: they are read anyway.
-func (r *reader) rotationsOf(path string, dirs listings, most int) (found []rotation) {
+// rotationsOf returns a file's rotations, the one written last first. It leaves out
+// empty ones, and those that the pattern matches: they are read anyway.
+func (r *reader) rotationsOf(path string, dirs listings) (found []rotation) {
 	path = behindLink(path)
 	for _, e := range dirs.after(filepath.Dir(path), filepath.Base(path)) {
 		suffix, ok := strings.CutPrefix(e.Name(), filepath.Base(path))
@@ -47,12 +73,12 @@ func (r *reader) rotationsOf(path string, dirs listings, most int) (found []rota
 		if suffix == "" || !rotationSuffix.MatchString(suffix) || r.root.matches(path+suffix) {
 			continue
 		}
-		if info, err := e.Info(); err == nil && info.Mode().IsRegular() {
-			found = append(found, rotation{path + suffix, seenAs(info)})
+		if info, err := e.Info(); err == nil && info.Mode().IsRegular() && info.Size() > 0 {
+			found = append(found, rotation{path + suffix, rotationSuffix.FindStringSubmatch(suffix)[1], seenAs(info)})
 		}
 	}
 	slices.SortStableFunc(found, func(a, b rotation) int { return b.mtime.Compare(a.mtime) })
-	return found[:min(most, len(found))]
+	return found
 }
 
 // behindLink is where a symbolic link leads; of anything else, its path.
@@ -66,7 +92,7 @@ func behindLink(path string) string {
 }
 
 // recentRotations bounds the rotations of a file that a start asks the sink about.
-const recentRotations = 3
+const recentRotations = 32
 
 // resumeRotated takes up the files that were renamed while twg was not running,
 // or before their last lines were durable. It does so for each new name, since a log
@@ -79,8 +105,12 @@ func (s *scanner) resumeRotated() {
 		}
 		p.resumed = true
 		l := &lineage{name: name, live: p.file}
-		for _, old := range slices.Backward(s.rotationsOf(s.root.join(name), dirs, recentRotations)) {
-			l.past = append(l.past, ancestor{old, s.rotatedFile(l, old)})
+		for i, old := range slices.Backward(s.rotationsOf(s.root.join(name), dirs)) {
+			a := ancestor{rotation: old}
+			if i < recentRotations {
+				a.file = s.rotatedFile(l, old)
+			}
+			l.past = append(l.past, a)
 		}
 		if len(l.past) > 0 {
 			s.table.addLineage(l)
