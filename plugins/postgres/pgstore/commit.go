@@ -139,7 +139,8 @@ func (st *Store) queueCheck(b *pgx.Batch, changes []*Change) {
 			when (select count(*) from {coverage} c join unnest($4::uuid[], $5::bigint[], $6::bigint[]) w (stream, from_position, next_position) using (stream, from_position, next_position)
 				where c.lane = 'raw' and c.reason = '') <> cardinality($4) then '`+wordMoved+`'
 			when exists (select from locked join unnest($1::uuid[], $10::bigint[]) w (id, floor) using (id) where raw_floor > w.floor) then '`+wordMoved+`'
-			when pg_relation_filenode($7::oid::regclass)::bigint is distinct from nullif($8::bigint, 0) then '`+wordReplaced+`'
+			when coalesce(pg_relation_filenode($7::oid::regclass)::bigint,
+				(select sum(pg_relation_filenode(relid)::bigint)::bigint from pg_partition_tree($7::oid::regclass))) is distinct from nullif($8::bigint, 0) then '`+wordReplaced+`'
 			when current_setting('synchronous_commit') not in ('on', 'remote_apply') then '`+wordUnsynced+`'
 			else '1' end)::integer`), e.ids, e.numbers, e.tokens, covered, from, next, st.table.OID, st.table.File, useEpoch, floors)
 }

@@ -29,7 +29,7 @@ type Target struct {
 	SQL  string // the same, quoted
 	OID  uint32
 	// File is its pg_relation_filenode, which changes when it is truncated or
-	// rewritten. 0: it has none, being partitioned.
+	// rewritten. Of a partitioned table it is the sum over the partitions.
 	File int64
 	// Typed says that Name stands for typed tables. The other fields are zero then.
 	Typed bool

@@ -21,7 +21,7 @@ var types = map[string]string{
 func describe(ctx context.Context, conn *pgx.Conn, oid uint32) (*Table, error) {
 	t := &Table{OID: oid, name: make(pgx.Identifier, 2)}
 	var kind, persistence string
-	err := conn.QueryRow(ctx, "select n.nspname, c.relname, c.relkind::text, c.relpersistence::text, coalesce(pg_relation_filenode(c.oid)::bigint, 0), row_security_active(c.oid) from pg_class c join pg_namespace n on n.oid = c.relnamespace where c.oid = $1", oid).
+	err := conn.QueryRow(ctx, "select n.nspname, c.relname, c.relkind::text, c.relpersistence::text, coalesce(pg_relation_filenode(c.oid)::bigint, (select sum(pg_relation_filenode(relid)::bigint)::bigint from pg_partition_tree(c.oid)), 0), row_security_active(c.oid) from pg_class c join pg_namespace n on n.oid = c.relnamespace where c.oid = $1", oid).
 		Scan(&t.name[0], &t.name[1], &kind, &persistence, &t.File, &t.RowSecurity)
 	if err != nil {
 		return nil, err

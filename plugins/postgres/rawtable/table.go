@@ -17,7 +17,7 @@ import (
 // Table is a table that was found to be usable.
 type Table struct {
 	// OID and File say which table it is, and which files it has: File is its
-	// pg_relation_filenode; 0 for a partitioned table, which has none.
+	// pg_relation_filenode; of a partitioned table, the sum over the partitions.
 	OID  uint32
 	File int64
 	// RowSecurity says that policies apply to our role, which rules out COPY.

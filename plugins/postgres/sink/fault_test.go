@@ -242,18 +242,28 @@ func TestATableThatWasEmptied(t *testing.T) {
 		live bool   // the session goes on
 		want string // empty: it goes on
 	}{
-		"truncated":             {[]string{"truncate raw"}, false, "is empty"},
-		"truncated meanwhile":   {[]string{"truncate raw"}, true, "is empty"},
-		"dropped":               {[]string{"drop table raw"}, false, "is empty"},
-		"another":               {[]string{"create table other (like raw including all)", "insert into other select * from raw where position < 5", "drop table raw", "alter table other rename to raw"}, false, "is another table"},
-		"another, but accepted": {[]string{"create table other (like raw including all)", "insert into other select * from raw", "drop table raw", "alter table other rename to raw", "delete from _twg.targets"}, false, ""},
-		"rewritten":             {[]string{"vacuum full raw"}, false, ""},
-		"rewritten meanwhile":   {[]string{"vacuum full raw"}, true, ""},
-		"to be read again":      {[]string{"truncate raw", "delete from _twg.coverage"}, false, ""},
+		"truncated":                        {[]string{"truncate raw"}, false, "is empty"},
+		"truncated meanwhile":              {[]string{"truncate raw"}, true, "is empty"},
+		"dropped":                          {[]string{"drop table raw"}, false, "is empty"},
+		"another":                          {[]string{"create table other (like raw including all)", "insert into other select * from raw where position < 5", "drop table raw", "alter table other rename to raw"}, false, "is another table"},
+		"another, but accepted":            {[]string{"create table other (like raw including all)", "insert into other select * from raw", "drop table raw", "alter table other rename to raw", "delete from _twg.targets"}, false, ""},
+		"rewritten":                        {[]string{"vacuum full raw"}, false, ""},
+		"rewritten meanwhile":              {[]string{"vacuum full raw"}, true, ""},
+		"partitioned, truncated":           {[]string{"truncate raw"}, false, "is empty"},
+		"partitioned, truncated meanwhile": {[]string{"truncate raw"}, true, "is empty"},
+		"partitioned, rewritten meanwhile": {[]string{"vacuum full raw"}, true, ""},
+		"partitioned, of an earlier twg":   {[]string{"update _twg.targets set file = 0"}, false, ""},
+		"to be read again":                 {[]string{"truncate raw", "delete from _twg.coverage"}, false, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			r := newRig(t, shared)
+			if strings.HasPrefix(name, "partitioned") {
+				r.acquire(r.sink(), "maker", streamA)
+				r.exec("alter table raw rename to model", "create table raw (like model including all) partition by hash (_twg_record_id)",
+					"create table raw0 partition of raw for values with (modulus 2, remainder 0)",
+					"create table raw1 partition of raw for values with (modulus 2, remainder 1)")
+			}
 			s := r.sink()
 			e := r.acquire(s, "one", streamA)[0]
 			ses := r.open(s)
