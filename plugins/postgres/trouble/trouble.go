@@ -43,15 +43,21 @@ func (t *Tracker) Note(err error) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.remember(err)
-	if !t.deadline.IsZero() && time.Now().After(t.deadline) {
+	if t.deadline.IsZero() {
+		return err
+	}
+	if time.Now().After(t.deadline) {
 		sdk.DoneWaiting(t.key)
 		return sdk.Errorf(sdk.KindFatal, "", "still refused after %s (refusal_patience); correct it and start again: %w", t.patience, err)
 	}
-	return err
+	// The deadline lives in this process. The wait keeps it from ending as idle, and
+	// the scope keeps the host from replacing it.
+	sdk.Waiting(sdk.Wait{Key: t.key, Reason: err.Error(), Until: t.deadline})
+	return &sdk.Error{Kind: sdk.KindRetryable, Scope: sdk.ScopeSpan, Err: err}
 }
 
-// Wait is Note for an activity that is certain to be tried again. It also tells
-// the host that the plugin waits, until Done.
+// Wait is Note for an activity that is certain to be tried again. It tells the host
+// that the plugin waits, until Done, even if no person is needed.
 func (t *Tracker) Wait(err error) error {
 	err = t.Note(err)
 	t.mu.Lock()
