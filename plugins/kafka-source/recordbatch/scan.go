@@ -71,3 +71,17 @@ func (s *Scan) believes(b *Batch, mayJump bool) bool {
 	s.Doubt = Doubt{b.Next, b.LeaderEpoch}
 	return s.Doubt == before
 }
+
+// Behind returns the offset behind the damaged batch that was fetched at an offset.
+// Its header is believed only if its count of records or the next batch agrees;
+// otherwise the answer is at+1, which passes no good record.
+func Behind(in []byte, at int64) int64 {
+	b, err := header(in)
+	if err != nil || b.First > at || b.Next <= at {
+		return at + 1
+	}
+	if after, err := header(in[b.Len:]); err == nil && after.First == b.Next || b.Next-b.First == int64(b.Records) {
+		return b.Next
+	}
+	return at + 1
+}

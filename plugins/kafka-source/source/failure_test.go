@@ -26,13 +26,16 @@ func TestFailures(t *testing.T) {
 	}{
 		{"a batch that expands too far", func(s *Settings) { s.MaxBatchBytes = 1 << 20 }, func(b *broker) {
 			b.produceZstd("t", strings.Repeat("x", 3<<20))
-		}, []string{"t/0", "offset 1", "max_batch_bytes"}},
+		}, []string{"t/0", "offset 1", "max_batch_bytes", "twg reset --stream=t/0 --start=2 "}},
 		{"bytes that are no batch", nil, func(b *broker) {
 			b.corrupt(func(raw []byte) { raw[len(raw)-1] ^= 1 })
-		}, []string{"t/0", "offset 1", "checksum"}},
+		}, []string{"t/0", "offset 1", "checksum", "twg reset --stream=t/0 --start=2 "}},
+		{"a damaged last offset", nil, func(b *broker) {
+			b.corrupt(func(raw []byte) { raw[26] ^= 64 })
+		}, []string{"--start=2 "}},
 		{"an old message format", nil, func(b *broker) {
 			b.corrupt(func(raw []byte) { raw[16] = 1 })
-		}, []string{"t/0", "offset 1", "message format 1"}},
+		}, []string{"t/0", "offset 1", "message format 1", "twg reset --stream=t/0 --start=2 "}},
 		{"a topic that may not be read", func(s *Settings) { s.RetryTimeout = time.Millisecond }, func(b *broker) {
 			b.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}, Err: kerr.TopicAuthorizationFailed, Count: -1})
 		}, []string{"t/0", "READ"}},

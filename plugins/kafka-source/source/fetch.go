@@ -25,6 +25,7 @@ type part struct {
 	batches []byte
 	aborted []kmsg.FetchResponseTopicPartitionAbortedTransaction
 	gap     *sdk.Gap
+	halt    error
 }
 
 // fetchFrom fetches from one broker what it leads, as long as ctx lives. One
@@ -166,15 +167,19 @@ func (r *reader) fetchFailed(ctx context.Context, broker int32, runs []*run, err
 }
 
 // fetchAgain keeps a run back for a moment and asks who leads it now.
-func (r *reader) fetchAgain(x *run, err error) {
+func (r *reader) fetchAgain(x *run, err error) { r.haltOn(r.fetchLater(x, err)) }
+
+// fetchLater is fetchAgain that leaves the halt to its caller.
+func (r *reader) fetchLater(x *run, err error) (fatal error) {
 	if x.fromFollower() {
 		r.warn("the replica in this rack fails, reading from the leader", "", "partition", x.partition().String(), "error", err)
 		r.backToLeader(x)
-		return
+		return nil
 	}
-	r.retryOrHalt(attempt{x.subject(waitFetch), fmt.Sprintf("fetch %s at offset %d", x.partition(), x.next), r.isRead(x)}, err)
+	fatal = r.failed(attempt{x.subject(waitFetch), fmt.Sprintf("fetch %s at offset %d", x.partition(), x.next), r.isRead(x)}, err)
 	r.table.retryLater(x, fetchBackoff)
 	r.wantMetadata()
+	return fatal
 }
 
 // isRead tells for how long a run's waits matter.

@@ -152,10 +152,23 @@ func (r *reader) resolved(queries []sdk.Query, answers map[partition]answer) ([]
 			return nil, notAssigned("resolve", q.Stream)
 		}
 		a := answers[p]
+		if fatal := r.judgeAnswer(p, a.err); fatal != nil {
+			return nil, fatal
+		}
 		if a.err != nil || a.position < 0 {
 			return nil, sdk.Errorf(sdk.KindRetryable, "resolve "+q.Stream.String(), "the broker gave no position: %w", a.err)
 		}
 		list = append(list, sdk.Resolved{Stream: q.Stream, Position: a.position})
 	}
 	return list, nil
+}
+
+// judgeAnswer keeps the host from asking for ever for a position that is refused.
+func (r *reader) judgeAnswer(p partition, err error) (fatal error) {
+	asking := attempt{subject: subject{"position", p}, op: "list offsets of " + p.String()}
+	if err == nil || ruleFor(err).patience == forever {
+		r.waits.end(asking.subject)
+		return nil
+	}
+	return r.failed(asking, err)
 }

@@ -52,7 +52,7 @@ var rules = []*rule{
 	{forAWhile, []error{kerr.UnsupportedSaslMechanism, kerr.IllegalSaslState}, "the listener does not offer that login: check sasl.mechanism and the port"},
 	{forAWhile, []error{login.ErrCredentials}, "credentials are looked up again for each attempt"},
 	{forAWhile, []error{errTLS}, "check the certificates in tls, and the broker's"},
-	{forFewTries, []error{errDamaged, kerr.CorruptMessage}, "check the broker's log files and any proxy on the way, or move the position past it"},
+	{forFewTries, []error{errDamaged, kerr.CorruptMessage}, "check the broker's log files and any proxy on the way"},
 	{never, []error{kerr.InvalidSessionTimeout}, "set session_timeout between the brokers' group.min.session.timeout.ms and group.max.session.timeout.ms (6s and 30m by default)"},
 	{never, []error{kerr.InvalidGroupID}, "correct group"},
 	{never, []error{kerr.FencedInstanceID}, "another member has taken this instance_id: give each host its own"},

@@ -47,6 +47,8 @@ type reader struct {
 	missing map[string]error
 	lacking bool
 	others  *elsewhere
+	// settling: a halt is near, and the host is told no more about topics. Guarded by announcing.
+	settling bool
 
 	// picked is used where the settings name partitions.
 	// firstParts is how many a topic had when this source first saw it; guarded
@@ -112,7 +114,7 @@ func (r *reader) begin(ctx context.Context, listener waitListener) {
 
 func (r *reader) newSender() *sender {
 	return &sender{
-		table: r.table, events: r.events, limits: r.events.Limits(), budget: r.budget, maxRecord: maxRecord,
+		table: r.table, events: r.events, limits: r.events.Limits(), budget: r.budget, maxRecord: maxRecord, settle: r.settle,
 		expand: recordbatch.NewDecompressor(int(r.set.MaxBatchBytes)),
 	}
 }

@@ -66,6 +66,8 @@ func (r *reader) readPartition(ctx context.Context, x *run, p *kmsg.FetchRespons
 		cut, err = r.askForCut(ctx, x)
 	}
 	switch {
+	case errors.Is(err, kerr.CorruptMessage):
+		return r.fetchDamaged(x, x.next+1, err)
 	case err != nil:
 		r.fetchAgain(x, err)
 	case x.fromFollower() && (outside || cut.end >= 0):
@@ -106,7 +108,7 @@ func (r *reader) readBatches(x *run, p *kmsg.FetchResponseTopicPartition, alone 
 	case errors.Is(err, recordbatch.ErrPartial) && !alone:
 		// Other partitions took the room. This one now comes before them.
 	case err != nil:
-		r.fetchAgain(x, fmt.Errorf("%w: %w", errDamaged, err))
+		return r.fetchDamaged(x, recordbatch.Behind(p.RecordBatches[whole:], x.next), fmt.Errorf("%w: %w", errDamaged, err))
 	default:
 		r.fetchAgain(x, errors.New("the broker answers with earlier records only"))
 	}

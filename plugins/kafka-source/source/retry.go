@@ -33,8 +33,10 @@ func (r *reader) failed(a attempt, err error) error {
 }
 
 // retryOrHalt is failed for attempts that have no caller to answer to.
-func (r *reader) retryOrHalt(a attempt, err error) {
-	if fatal := r.failed(a, err); fatal != nil {
+func (r *reader) retryOrHalt(a attempt, err error) { r.haltOn(r.failed(a, err)) }
+
+func (r *reader) haltOn(fatal error) {
+	if fatal != nil {
 		r.halting.Do(func() { r.events.Fail(fatal) })
 	}
 }

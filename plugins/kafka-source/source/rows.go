@@ -2,6 +2,7 @@ package source
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/twg-io/twg/plugins/kafka-source/recordbatch"
@@ -34,7 +35,7 @@ func (s *sender) rows(ctx context.Context, r *run, b *recordbatch.Batch) error {
 		}
 		size := s.take(rec, kind)
 		if size > s.maxRecord {
-			return sdk.Errorf(sdk.KindFatal, "read "+r.stream.String(), "the record at offset %d has %d bytes, more than the %d that can be handed over: move the group past it", rec.Offset, size, s.maxRecord)
+			return unreadable(r, rec.Offset+1, fmt.Errorf("the record at offset %d has %d bytes, more than the %d that can be handed over", rec.Offset, size, s.maxRecord))
 		}
 		if err := s.add(ctx, r, size, compressed); err != nil {
 			return err

@@ -2,7 +2,6 @@ package source
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"github.com/twg-io/twg/plugins/kafka-source/recordbatch"
@@ -22,6 +21,7 @@ type sender struct {
 	budget *budget
 	// maxRecord bounds a record, in bytes.
 	maxRecord int
+	settle    func(context.Context, *run)
 
 	expand  *recordbatch.Decompressor
 	records recordbatch.Reader
@@ -47,9 +47,7 @@ func (s *sender) run(ctx context.Context, chunks <-chan chunk) {
 			err = s.chunk(ctx, c)
 		}
 		if err != nil {
-			if ctx.Err() == nil {
-				s.events.Fail(err)
-			}
+			s.fail(ctx, err)
 			return
 		}
 	}
@@ -93,6 +91,9 @@ func (s *sender) chunk(ctx context.Context, c chunk) error {
 }
 
 func (s *sender) part(ctx context.Context, p *part) error {
+	if p.halt != nil {
+		return p.halt
+	}
 	if p.gap != nil {
 		err := s.flush(ctx)
 		if err == nil && !s.table.isOver(p.run) {
@@ -108,7 +109,7 @@ func (s *sender) part(ctx context.Context, p *part) error {
 	for len(in) > 0 {
 		b, rest, err := recordbatch.Split(in)
 		if err != nil {
-			return unreadable(p.run, err)
+			return unreadable(p.run, p.run.sent+1, err)
 		}
 		if err := s.batch(ctx, p.run, &b); err != nil {
 			return err
@@ -116,15 +117,6 @@ func (s *sender) part(ctx context.Context, p *part) error {
 		in = rest
 	}
 	return s.extend(ctx, p.run, p.next)
-}
-
-// unreadable says which stream a batch that cannot be read is in.
-func unreadable(r *run, err error) error {
-	detail := ""
-	if errors.Is(err, recordbatch.ErrTooLarge) {
-		detail = ": raise max_batch_bytes, or move the group past it"
-	}
-	return sdk.Errorf(sdk.KindFatal, "read "+r.stream.String(), "%w%s", err, detail)
 }
 
 // batch adds a record batch's rows to the frame.
@@ -136,7 +128,7 @@ func (s *sender) batch(ctx context.Context, r *run, b *recordbatch.Batch) error 
 	if b.Records > 0 && !s.aborted.Hides(b) {
 		payload, err := s.expand.Expand(b)
 		if err != nil {
-			return unreadable(r, err)
+			return unreadable(r, b.Next, err)
 		}
 		s.records.Reset(b, payload)
 		if err := s.payload(ctx, r, b); err != nil {
@@ -164,7 +156,7 @@ func (s *sender) payload(ctx context.Context, r *run, b *recordbatch.Batch) erro
 		return err
 	}
 	if err := s.records.Err(); err != nil {
-		return unreadable(r, err)
+		return unreadable(r, b.Next, err)
 	}
 	return nil
 }

@@ -74,7 +74,7 @@ func (r *reader) tell() {
 			list[i].Presence, list[i].Reason = sdk.TopicPending, why
 		}
 	}
-	if !slices.Equal(list, r.told) {
+	if !r.settling && !slices.Equal(list, r.told) {
 		r.told = list
 		r.events.Topics(list)
 	}
