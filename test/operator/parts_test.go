@@ -24,6 +24,7 @@ type source struct {
 	block  string
 	add    func(values ...string)
 	client *kgo.Client
+	broker *kfake.Cluster
 }
 
 // topic has two partitions; add writes to the first.
@@ -35,7 +36,7 @@ func topic(w *world) source {
 		kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerBatchMaxBytes(8<<20))
 	w.must(err)
 	w.t.Cleanup(client.Close)
-	return source{client: client,
+	return source{client: client, broker: c,
 		block: fmt.Sprintf("source \"kafka-source\" {\nconfig {\nbrokers = [%q]\ntopics = [\"orders\"]\ngroup = \"g\"\nheartbeat_interval = \"300ms\"\n}\n}", c.ListenAddrs()[0]),
 		add: func(values ...string) {
 			var records []*kgo.Record
