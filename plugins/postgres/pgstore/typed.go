@@ -10,6 +10,7 @@ import (
 
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
+	"github.com/twg-io/twg/sdk/sinkkit"
 )
 
 // Typed tables have no key by which to find a record that comes twice. Coverage
@@ -76,23 +77,27 @@ func (s *State) take(lane string, i interval) {
 	}
 }
 
-// queueSole makes a secondary's commit fail with ErrMoved if another session has
-// written any of its positions since Refresh, or if the interval that it extends is
-// gone. The lock is taken only now, so a host that stalls earlier does not hold it.
+// queueSole makes a commit fail with ErrMoved if another session has
+// written any of its positions since Refresh, or if the interval that a secondary extends
+// is gone. The lock is taken only now, so a host that stalls earlier does not hold it.
+// A gating session needs this too: its epoch does not fence a former secondary.
 func (st *Store) queueSole(b *pgx.Batch, changes []*Change) {
 	var added, extended intervalColumns
+	var ids []streamID // all at once, since the last check would lock the rest out of order
 	for _, c := range changes {
-		if s := c.State; s.Own && len(c.Add.Held()) > 0 {
-			for _, h := range c.Add.Held() {
-				added.add([]interval{{stream: s.id, Interval: h}})
-			}
+		s := c.State
+		ids = append(ids, s.id)
+		for _, h := range sinkkit.Missing(s.Taken(), c.Add.Held()) {
+			added.add([]interval{{stream: s.id, Interval: h}})
+		}
+		if s.Own && len(c.Add.Held()) > 0 {
 			if s.ran = s.endingAt(c.Add.Held()[0].From); !s.ran.Empty() {
 				extended.add([]interval{{stream: s.id, Interval: s.ran}})
 			}
 		}
 	}
 	if len(added.stream) > 0 {
-		b.Queue("select from "+st.t.streams+" where id = any($1) order by id for no key update", added.stream)
+		b.Queue("select from "+st.t.streams+" where id = any($1) order by id for no key update", ids)
 		b.Queue(st.t.expand(soleSQL), added.stream, added.from, added.next, extended.stream, extended.from, extended.next)
 	}
 }

@@ -155,3 +155,12 @@ func TestTypedRetryReplacesAnOutcomeOnce(t *testing.T) {
 	r.want("select 'a', position, reason from a_refused union all select 'b', position, reason from b_refused", "a|4|sink b|3|decode")
 	r.want("select lane, from_position, next_position from _twg.coverage", "raw|0|7")
 }
+
+func TestTypedTableThatGatesWhileAnOldHostStillRebuildsIt(t *testing.T) {
+	r := newTypedRig(t, "append")
+	gating, secondary := r.start(streamA), r.start()
+	gating.write(0, put(1, 1))
+	secondary.write(0, put(1, 1), put(2, 2))
+	gating.write(1, put(2, 2), put(3, 3))
+	r.want(amounts, "1|1 2|2 3|3")
+}
