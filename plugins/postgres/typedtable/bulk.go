@@ -65,7 +65,7 @@ func (w *Writer) copy(ctx context.Context, t *target, sql string, rows []row) er
 	switch {
 	case in.err != nil && verdict.Code(err) == queryCanceled:
 		return in.err
-	case err == nil && !t.upsert && tag.RowsAffected() != int64(len(rows)):
+	case err == nil && t.dropped(tag, len(rows)):
 		return verdict.ErrDropped
 	}
 	return err

@@ -19,6 +19,8 @@ type relation struct {
 	rowSecurity bool
 	// triggered says that a trigger may fill in columns before a row is inserted.
 	triggered bool
+	// mayDrop says that a trigger may skip a row.
+	mayDrop   bool
 	signature string
 	columns   []column
 }
@@ -38,8 +40,11 @@ func (r *relation) column(name string) *column {
 	return nil
 }
 
+// mayDropSQL looks for a trigger that runs before each row. Partitions may have their own.
+const mayDropSQL = `(c.relkind = 'p' or exists (select from pg_trigger where tgrelid = c.oid and tgtype & 3 = 3))`
+
 // signatureSQL changes with everything that the way of writing table c depends on.
-const signatureSQL = `encode(sha256(textsend(concat_ws(' ', c.oid, c.relpersistence, row_security_active(c.oid),
+const signatureSQL = `encode(sha256(textsend(concat_ws(' ', c.oid, c.relpersistence, row_security_active(c.oid), ` + mayDropSQL + `,
 	(select array_agg((attname, atttypid, atttypmod, attcollation, attnotnull, atthasdef, attgenerated) order by attnum)
 		from pg_attribute where attrelid = c.oid and attnum > 0)))), 'hex')`
 
@@ -58,8 +63,8 @@ func (r *relation) pinSQL(name string) string {
 func describe(ctx context.Context, conn *pgx.Conn, name string) (*relation, error) {
 	r := &relation{}
 	err := conn.QueryRow(ctx, `select c.oid, c.relkind in ('r', 'p'), row_security_active(c.oid),
-		exists (select from pg_trigger where tgrelid = c.oid and tgtype & 7 = 7), `+signatureSQL+` from pg_class c where c.oid = to_regclass($1)`, name).
-		Scan(&r.oid, &r.isTable, &r.rowSecurity, &r.triggered, &r.signature)
+		exists (select from pg_trigger where tgrelid = c.oid and tgtype & 7 = 7), `+mayDropSQL+`, `+signatureSQL+` from pg_class c where c.oid = to_regclass($1)`, name).
+		Scan(&r.oid, &r.isTable, &r.rowSecurity, &r.triggered, &r.mayDrop, &r.signature)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, nil
 	} else if err != nil {

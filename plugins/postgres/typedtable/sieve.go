@@ -30,11 +30,23 @@ var (
 // maxPasses bounds how often a row is tried that lacks what a later row may bring.
 const maxPasses = 8
 
-// sift checks deferred constraints at once, because an error at the commit names
-// no row. Foreign keys get their due by further passes.
+// sift leaves deferrable constraints to the end, because rows may only be valid
+// together. An error there names no row, so then it checks them after each one.
 func (w *Writer) sift(ctx context.Context, rows []row) (map[record]error, error) {
+	refused, err := w.siftAfter(ctx, "savepoint twg_all; set constraints all deferred", rows)
+	if err != nil {
+		return nil, err
+	}
+	if err := w.exec(ctx, "set constraints all immediate"); err == nil || !Refuses(err) {
+		return refused, err
+	}
+	return w.siftAfter(ctx, "rollback to twg_all; set constraints all immediate", rows)
+}
+
+// siftAfter makes further passes for the rows that a foreign key refused.
+func (w *Writer) siftAfter(ctx context.Context, setup string, rows []row) (map[record]error, error) {
 	s := &sieve{w: w, refused: map[record]error{}}
-	if err := w.exec(ctx, "set constraints all immediate; savepoint twg"); err != nil {
+	if err := w.exec(ctx, setup+"; savepoint twg"); err != nil {
 		return nil, err
 	}
 	for pass, todo := 0, rows; pass < maxPasses && len(todo) > 0; pass++ {

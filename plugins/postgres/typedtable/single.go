@@ -104,7 +104,7 @@ func (w *Writer) send(ctx context.Context, b *pgconn.Batch, leading int, rows []
 		if res.Err != nil {
 			break
 		}
-		if err == nil && at >= 0 && !rows[at].target.upsert && res.CommandTag.RowsAffected() == 0 {
+		if err == nil && at >= 0 && rows[at].target.dropped(res.CommandTag, 1) {
 			return at, verdict.ErrDropped
 		}
 		at++

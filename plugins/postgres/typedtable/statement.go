@@ -45,7 +45,7 @@ func fieldsOf(alias string, fields []field) string {
 
 // putSQL writes the rows of source that do not delete.
 func (t *target) putSQL(source string) string {
-	return t.insertSQL(fieldsOf("s", t.written()), source+" s")
+	return t.insertSQL(fieldsOf("s", t.written()), source, "")
 }
 
 // patchSQL is putSQL for rows that may leave columns unchanged. The old values are
@@ -57,15 +57,19 @@ func (t *target) patchSQL(source string) string {
 		}
 		return fmt.Sprintf("case get_bit(s._twg_unchanged, %d) when 1 then %s else %s end", f.source, f.of("o"), f.of("s"))
 	})
-	return t.insertSQL(values, fmt.Sprintf("%s s left join lateral (select * from %s t where s._twg_unchanged is not null and %s for no key update) o on true", source, t.name, t.sameKeySQL()))
+	return t.insertSQL(values, source, fmt.Sprintf(" left join lateral (select * from %s t where s._twg_unchanged is not null and %s for no key update) o on true", t.name, t.sameKeySQL()))
 }
 
-func (t *target) insertSQL(values, from string) string {
-	sql := fmt.Sprintf("insert into %s as t (%s) overriding system value select %s from %s", t.name, list(t.written(), field.quoted), values, from)
+func (t *target) insertSQL(values, source, join string) string {
+	sql := fmt.Sprintf("insert into %s as t (%s) overriding system value select %s from %s s%s", t.name, list(t.written(), field.quoted), values, source, join)
 	if !t.upsert {
 		return sql
 	}
-	return fmt.Sprintf("%s where not s._twg_delete on conflict (%s) do %s", sql, list(t.keys, field.quoted), t.updateSQL())
+	sql += fmt.Sprintf(" where not s._twg_delete on conflict (%s) do %s", list(t.keys, field.quoted), t.updateSQL())
+	if t.rel.mayDrop {
+		return t.droppedSQL(sql, source)
+	}
+	return sql
 }
 
 func (t *target) updateSQL() string {

@@ -1,0 +1,43 @@
+package typedtable
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/jackc/pgx/v5/pgconn"
+)
+
+// A trigger that returns null drops a row without an error. In append mode the count
+// of written rows shows that. An upsert also passes over outdated rows, so where there
+// may be such a trigger, its statement returns the rows that were dropped.
+
+// dropped judges the answer to a statement that was given n rows.
+func (t *target) dropped(tag pgconn.CommandTag, n int) bool {
+	if t.upsert {
+		return tag.Select() && tag.RowsAffected() > 0
+	}
+	return tag.RowsAffected() != int64(n)
+}
+
+// droppedSQL runs an upsert, and selects the rows of source that it did not write
+// although the table has neither a newer row nor their values.
+func (t *target) droppedSQL(upsert, source string) string {
+	return fmt.Sprintf(`with written as (%[1]s returning %[2]s) select from %[3]s s where not s._twg_delete
+		and (select count(*) from written) < (select count(*) from %[3]s s where not s._twg_delete)
+		and not exists (select from written t where %[4]s)
+		and not exists (select from %[5]s t where %[4]s and (not (%[6]s) or %[7]s))`,
+		upsert, list(t.keys, field.quoted), source, t.sameKeySQL(), t.name, t.winsSQL("s"), t.sameValuesSQL())
+}
+
+// sameValuesSQL compares all but numbers as text, because some types have no equality.
+func (t *target) sameValuesSQL() string {
+	tests := make([]string, len(t.fields))
+	for i, f := range t.fields {
+		cast := "::text"
+		if f.typ.Category == "N" {
+			cast = ""
+		}
+		tests[i] = fmt.Sprintf("(get_bit(s._twg_unchanged, %d) = 1 or %s is not distinct from %s)", f.source, f.of("t")+cast, f.of("s")+cast)
+	}
+	return strings.Join(tests, " and ")
+}
