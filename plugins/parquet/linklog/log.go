@@ -70,6 +70,9 @@ func (l *Log[C]) open(ctx context.Context) error {
 	}
 	for {
 		if err = l.load(newest); err == nil {
+			err = l.refresh(ctx)
+		}
+		if err == nil {
 			break
 		}
 		// Commits may be removed while they are read: then there are newer
@@ -78,10 +81,7 @@ func (l *Log[C]) open(ctx context.Context) error {
 		if serr != nil || again <= newest || ctx.Err() != nil {
 			return errors.Join(err, serr, ctx.Err())
 		}
-		newest = again
-	}
-	if err := l.refresh(ctx); err != nil {
-		return err
+		newest, l.broken = again, nil
 	}
 	if err := l.probe(); err != nil {
 		return err

@@ -2,6 +2,7 @@ package sink
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"github.com/twg-io/twg/plugins/parquet/dirlog"
 	"github.com/twg-io/twg/plugins/parquet/disk"
 	"github.com/twg-io/twg/plugins/parquet/footer"
+	"github.com/twg-io/twg/plugins/parquet/rawfile"
 	"github.com/twg-io/twg/plugins/parquet/repair"
 	"github.com/twg-io/twg/sdk"
 )
@@ -142,4 +144,34 @@ func TestRepairNoticesAnOldWriter(t *testing.T) {
 	if err != nil || !report.OldWriter {
 		t.Errorf("%+v, %v", report, err)
 	}
+}
+
+func TestRepairAndMergeMeetAtEveryStep(t *testing.T) {
+	w := world{t, disk.NewMem(), false}
+	smallAndLarge(w)
+	for _, name := range w.names("") {
+		w.mem.Put(name, aged(t, w.mem.Bytes(name)))
+	}
+	mend := func(a *actor) error {
+		report, err := repair.Run(t.Context(), steppedDir{a.process, a}, repair.Options{})
+		if len(report.Damaged) > 0 || report.OldWriter {
+			return fmt.Errorf("%+v", report)
+		}
+		return err
+	}
+	check := func(a *actor, err error) error {
+		return cmp.Or(err, samePositions("rows before healing", a.visible(), count(0, 24)), a.holds(0, 24), a.allRepaired())
+	}
+	always := func(string) bool { return true }
+	everyStep(t, w, "a merge within a repair", always, func(a *actor) error { return a.start().merge() }, mend, check)
+	everyStep(t, w, "a repair within a merge", always, func(a *actor) error { return mend(a.start()) }, (*actor).merge, check)
+}
+
+func (w world) allRepaired() error {
+	for _, name := range w.names("") {
+		if file := w.mem.Bytes(name); strings.HasSuffix(name, ".parquet") && got(rawfile.PlanRepair(bytes.NewReader(file), int64(len(file)))) != nil {
+			return fmt.Errorf("%s still needs a repair", name)
+		}
+	}
+	return nil
 }
