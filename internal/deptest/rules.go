@@ -35,6 +35,15 @@ var rules = []rule{
 		},
 	},
 	{
+		"Arrow and CEL are large, and neither a raw plugin nor the host's core may have to link them",
+		func(pkg string) bool {
+			return below("sdk", "internal", "host")(pkg) && except("sdk/table", "sdk/plugintest", "host/contract")(pkg) || pkg == "host/contract/spec"
+		},
+		func(_, imp string) bool {
+			return below("github.com/apache/arrow-go", "cel.dev", "./sdk/table", "./host/contract")(imp) && imp != "./host/contract/spec"
+		},
+	},
+	{
 		"an SDK that drags in the host makes every plugin as large as the host; the acceptance suite is for tests and starts processes as the host does",
 		func(pkg string) bool { return below("sdk")(pkg) && !below("sdk/plugintest")(pkg) },
 		func(_, imp string) bool { return below("./host", "./plugins", "./cmd")(imp) },
