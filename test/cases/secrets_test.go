@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -42,5 +43,16 @@ func TestSecretsStayHidden(t *testing.T) {
 		if !strings.Contains(p.Said(), "(hidden)") {
 			t.Errorf("nothing is said about it at all:\n%s", p.Said())
 		}
+	}
+}
+
+func TestADirectoryFromTheEnvironmentIsShown(t *testing.T) {
+	w := newWorld(t, nil)
+	w.produce(numbered(1)...)
+	t.Setenv("LAKE", w.dir)
+	file := w.fileWith("", partitionZero, "sink \"parquet\" \"lake\" {\nconfig { dir = env(\"LAKE\") }\n}")
+	out, err := exec.Command(filepath.Join(bin, "twg"), "run", "--until-caught-up", file).CombinedOutput()
+	if err != nil || !strings.Contains(string(out), w.dir+"/*.parquet") {
+		t.Errorf("no suggested command names the directory (%v):\n%s", err, out)
 	}
 }
