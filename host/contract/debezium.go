@@ -43,6 +43,9 @@ func (b *builder) setDialect(d *decoded) {
 func (b *builder) remove(before value.Value) *verdict {
 	switch {
 	case b.upsert:
+		if v := b.checkIdentity(before); v != nil {
+			return v
+		}
 		if b.deleteImage(before) {
 			return nil
 		}

@@ -53,6 +53,7 @@ func TestDebeziumEncodings(t *testing.T) {
 		{"decimal(9,2)", "text", "", `"1234"`, "1234.00"},
 		{"decimal(9,2)", "", "", `"1234"`, "!set decimals"},
 		{"decimal(9,2)", "", "", `{"scale":1,"value":"MDk="}`, "1234.50"},
+		{"date", "", `"name":"io.debezium.time.IsoDate"`, `"1969-07-20Z"`, `"1969-07-20"`},
 		{"date", "", "", `-1`, `"1969-12-31"`},
 		{"timestamp; unit us; zone Asia/Tokyo", "", "", `0`, `"1969-12-31T15:00:00Z"`},
 		{"json", "", "", `"[1]"`, `[1]`},
@@ -83,4 +84,14 @@ func TestDebeziumUnchangedValues(t *testing.T) {
 	s = changes("id int32", "s string")
 	s.Filter = "s != ''"
 	expect(t, setOf(s), Upsert, update+" -> !contract(filter) it needs")
+}
+
+func TestDebeziumDeleteOutsideTheReplicaIdentity(t *testing.T) {
+	const deletion = `{"op":"d","source":{"connector":"postgresql"},"before":`
+	expect(t, setOf(changes("n int32")), Upsert, `
+		{"id":2} => `+deletion+`{"id":2,"n":0,"s":"","d":"AA==","at":"1970-01-01T00:00:00.000000Z","x":null}} -> !contract(n) the delete does not carry
+		{"id":2} => `+deletion+`{"id":2,"n":0,"s":"full"}} -> delete 0
+		{"id":2} => `+deletion+`{"id":2,"n":10}} -> delete 10
+		{"n":0} => `+deletion+`{"id":0,"n":0}} -> delete 0
+		{"id":2} => {"op":"d","source":{"connector":"mysql"},"before":{"id":2,"n":0}} -> delete 0`)
 }

@@ -10,6 +10,9 @@ func parseTimestamp(s string) (moment, bool) {
 	if !ok || len(s) == 10 {
 		return ofDays(days), ok
 	}
+	if s[10:] == "Z" {
+		return moment{sec: days * secondsPerDay}, true
+	}
 	m, rest, ok := parseClock(s[11:])
 	offset, known := parseOffset(rest)
 	m.sec, m.local = m.sec+days*secondsPerDay-offset, rest == ""

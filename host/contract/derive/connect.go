@@ -26,6 +26,9 @@ var connectTypes = map[string]sdk.Type{
 	"io.debezium.time.MicroTimestamp":         Timestamp(sdk.Microseconds, true),
 	"io.debezium.time.NanoTimestamp":          Timestamp(sdk.Nanoseconds, true),
 	"io.debezium.time.ZonedTimestamp":         Timestamp(sdk.Microseconds, false),
+	"io.debezium.time.IsoDate":                {Kind: sdk.TypeDate},
+	"io.debezium.time.IsoTime":                {Kind: sdk.TypeTime},
+	"io.debezium.time.IsoTimestamp":           Timestamp(sdk.Microseconds, false), // written with a Z
 	"io.debezium.data.Uuid":                   {Kind: sdk.TypeUUID},
 	"io.debezium.data.Json":                   JSON,
 	"io.debezium.data.VariableScaleDecimal":   AnyDecimal,
