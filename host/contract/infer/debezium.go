@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/twg-io/twg/host/contract/derive"
 	"github.com/twg-io/twg/host/contract/spec"
 	"github.com/twg-io/twg/host/contract/value"
 	"github.com/twg-io/twg/sdk"
@@ -71,19 +72,34 @@ var connectTypes = map[string]sdk.TypeKind{
 	"float": sdk.TypeFloat32, "double": sdk.TypeFloat64, "string": sdk.TypeString, "bytes": sdk.TypeBytes,
 }
 
-// declaredTypes are what a schema says that values do not show by themselves.
+// declaredTypes are what a schema says, which holds beyond the sample too.
 func declaredTypes(d value.Value) []choice {
-	name, kind := d.Field("name").Text(), connectTypes[d.Field("type").Text()]
-	scale, err := strconv.Atoi(d.Field("parameters").Field("scale").Text())
-	switch {
-	case name == value.ConnectDecimal && err == nil && scale >= 0:
-		return []choice{decimal(maxPrecision, scale, "")}
+	name, kind := d.Field("name").Text(), d.Field("type").Text()
+	switch logical, known := derive.Connect(name, parameter(d, "connect.decimal.precision"), parameter(d, "scale")); {
 	case name == value.VariableScaleDecimal:
-		return []choice{decimal(maxPrecision, usualPrecision, "Each value brings its own scale, so this one is a guess.")}
-	case name == "" && kind != "":
-		return []choice{plain(kind, "")}
+		return []choice{{Type: logical, remark: "Each value brings its own scale, so this one is a guess."}}
+	case known:
+		return []choice{{Type: logical}}
+	case kind == "array":
+		return listsOf(declaredTypes(d.Field("items")))
+	case kind == "struct" || kind == "map":
+		return []choice{plain(sdk.TypeJSON, "")}
+	case connectTypes[kind] != "":
+		return []choice{plain(connectTypes[kind], "")}
 	}
 	return nil
+}
+
+func parameter(d value.Value, name string) int {
+	n, _ := strconv.Atoi(d.Field("parameters").Field(name).Text()) // zero if it is not given
+	return n
+}
+
+func listsOf(elements []choice) (lists []choice) {
+	for _, e := range elements {
+		lists = append(lists, choice{sdk.Type{Kind: sdk.TypeList, Elem: &e.Type}, e.counts, e.remark})
+	}
+	return lists
 }
 
 func declaredOptional(d value.Value) bool {

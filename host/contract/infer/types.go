@@ -95,7 +95,7 @@ func proposeForLists(name string, lists []value.Value) []choice {
 		return nil
 	}
 	if e := choose(name, elements); e.Kind != sdk.TypeJSON {
-		return []choice{{sdk.Type{Kind: sdk.TypeList, Elem: &e.Type}, e.counts, e.remark}}
+		return listsOf([]choice{e})
 	}
 	return nil
 }

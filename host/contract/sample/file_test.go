@@ -38,6 +38,7 @@ func TestFiles(t *testing.T) {
 		"array, last alone":  {text: "[{},\n{}\n]", want: `line 1 ={}|line 2 ={}||Each element`},
 		"indented objects":   {text: "{\n}\n{\n}", want: "line 1 ={\n}|line 3 ={\n}||"},
 		"document":           {text: `{"b":[1],"f":[{"id":10000},{"id":2}]}`, want: `line 1 ={"id":10000}|line 1 ={"id":2}||The list at /f `},
+		"event with schema":  {text: `{"schema":{"fields":[{"field":"after","type":"struct"}]}}`, want: `line 1 ={"schema":`},
 		"named list":         {text: `{"a":{"b":[{}]},"f":[{"id":1}]}`, at: "/a/b", want: `line 1 ={}||`},
 		"whole document":     {text: `{"f":[{"id":10000}]}`, at: "/", want: `line 1 ={"f":[{"id":10000}]}||`},
 		"no such list":       {text: `{"f":[{}]}`, at: "/g", want: "error: there is no list of records at /g"},

@@ -131,9 +131,12 @@ func (d *documents) search() error {
 	return err
 }
 
+// schemaFields is the largest list in an event of Debezium, but holds no records.
+const schemaFields = "/schema/fields"
+
 func (d *documents) readList() error {
 	l := list{pointer: string(d.dec.StackPointer())}
-	wanted := l.pointer == d.options.At || d.options.At == "" && d.dec.PeekKind() == '{'
+	wanted := l.pointer == d.options.At || d.options.At == "" && d.dec.PeekKind() == '{' && l.pointer != schemaFields
 	from := d.offset()
 	for d.dec.PeekKind() != ']' {
 		element, err := d.dec.ReadValue()
