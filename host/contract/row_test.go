@@ -171,3 +171,11 @@ func TestCSV(t *testing.T) {
 	s.Format, s.Delimiter = spec.CSV, ":"
 	expect(t, setOf(s), Append, `1:2 -> 2`)
 }
+
+func TestCSVWithAnotherDelimiter(t *testing.T) {
+	s := plain("a int32")
+	s.Format, s.Delimiter = spec.CSV, ","
+	expect(t, setOf(s), Append, `
+		columns=a;b @ 1;2 -> !set delimiter = ";"
+		columns=Report @ 1,2 -> !skip_lines`)
+}

@@ -102,6 +102,8 @@ func (c *CSV) checkExpected() error {
 		return nil
 	case c.header == "":
 		return errors.New(`the record has no header: take fields by number, as in from = "/column_1"`)
+	case len(c.names) == 1 && strings.ContainsAny(c.header, ",;\t|") && guessDelimiter(c.header) != c.delimiter[0]:
+		return fmt.Errorf("the header %.60q has no %q: set delimiter = %q in the contract and the source", c.header, c.delimiter, string(rune(guessDelimiter(c.header))))
 	}
 	return fmt.Errorf("the header %.60q names no column of the contract: if it is a title, set the source's skip_lines", c.header)
 }
