@@ -98,9 +98,19 @@ const jsonbVersion = 1
 
 func toJSON(from sdk.Type, to Type) Encoder {
 	return func(dst []byte, a arrow.Array, i int) ([]byte, error) {
-		if to.OID == pgtype.JSONBOID {
-			dst = append(dst, jsonbVersion)
+		if to.OID != pgtype.JSONBOID {
+			return table.AppendJSON(dst, from, a, i), nil
 		}
-		return table.AppendJSON(dst, from, a, i), nil
+		out := table.AppendJSON(append(dst, jsonbVersion), from, a, i)
+		if escapesZero(out[len(dst):]) {
+			return nil, misfit("jsonb cannot hold U+0000; a column of type json can")
+		}
+		return out, nil
 	}
+}
+
+// escapesZero finds what the server would refuse without naming column or character.
+func escapesZero(json []byte) bool {
+	zero := []byte(`\u0000`)
+	return bytes.Contains(json, zero) && bytes.Contains(bytes.ReplaceAll(json, []byte(`\\`), nil), zero)
 }

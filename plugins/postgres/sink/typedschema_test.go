@@ -48,6 +48,27 @@ func TestTypedAdviceMendsATableThatDoesNotFit(t *testing.T) {
 	}
 }
 
+func TestTypedAdviceReplacesAnEarlierKey(t *testing.T) {
+	r := newTypedRig(t, "upsert")
+	r.query("create table $T (id bigint, amount bigint primary key)")
+	r.query(r.refusesToStart("needs a unique index"))
+	r.start().write(0, put(1, 2), put(2, 2))
+	r.want(amounts, "1|2 2|2")
+}
+
+func TestTypedAdviceWidensANarrowColumn(t *testing.T) {
+	r := newTypedRig(t, "upsert")
+	c := &r.contracts[0]
+	c.Columns[1], c.Columns[2] = nullable("narrow_count", "int64"), sdk.Column{Name: "narrow_price", Type: decimal(4, 3)}
+	r.query("create table $T (id bigint primary key, narrow_count integer, narrow_price numeric(4,2)); insert into $T values (1, 1, 99.99)")
+	r.start()
+	for _, column := range c.Columns[1:3] {
+		r.query(waits.await(t, column.Name+`" is .* will be refused.* run: (.*)`)[1])
+	}
+	r.start().write(0, put(2, 1<<40, "1.234"))
+	r.want("select narrow_count, narrow_price from $T order by id", "1|99.990 1099511627776|1.234")
+}
+
 func TestTypedTablesAreTriedAtTheStart(t *testing.T) {
 	r := newTypedRig(t, "upsert")
 	for sql, words := range map[string]string{

@@ -85,6 +85,13 @@ func TestTypedValuesArriveExactlyOrAreRefused(t *testing.T) {
 	}
 }
 
+func TestTypedRefusalNamesTheJSONColumnWithAZero(t *testing.T) {
+	r := newTypedRig(t, "append")
+	r.contracts[0].Columns[2] = nullable("extra", "json")
+	r.start().write(0, put(1, 1, `"\\u0000"`), put(2, 2, `"\\\u0000"`))
+	r.want(kept, "1|sink|extra")
+}
+
 // conversionEvents gives each conversion a column, and each value a row.
 func (r *typedRig) conversionEvents() (fit, misfit []event) {
 	contract, columns := &r.contracts[0], "id bigint primary key"

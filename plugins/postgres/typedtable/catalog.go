@@ -113,3 +113,10 @@ func (r *relation) hasKey(ctx context.Context, conn *pgx.Conn, names []string) (
 		and $2 <@ array(select attname::text from pg_attribute where attrelid = $1 and attnum = any(indkey[0:indnkeyatts - 1]))`, r.oid, names).Scan(&ok)
 	return ok, err
 }
+
+// primaryKeyWithin names the primary key if it has no columns but these.
+func (r *relation) primaryKeyWithin(ctx context.Context, conn *pgx.Conn, names []string) (name string, err error) {
+	err = conn.QueryRow(ctx, `select coalesce(min(conname::text), '') from pg_constraint where conrelid = $1 and contype = 'p'
+		and $2::text[] @> array(select attname::text from pg_attribute where attrelid = $1 and attnum = any(conkey))`, r.oid, names).Scan(&name)
+	return name, err
+}

@@ -146,12 +146,23 @@ func (w *Writer) checkKey(ctx context.Context, t *target) error {
 	if !t.upsert {
 		return nil
 	}
-	var names []string
-	for _, f := range t.keys {
-		names = append(names, f.name)
-	}
+	names := namesOf(t.keys)
 	if ok, err := t.rel.hasKey(ctx, w.conn, names); err != nil || ok {
 		return err
 	}
-	return sdk.Errorf(sdk.KindFatal, "", "upsert needs a unique index on exactly the contract's primary key, and none that is deferrable. Change the contract, or run: create unique index on %s (%s);", t.name, list(names, quote))
+	sql, err := w.keySQL(ctx, t, list(names, quote))
+	if err != nil {
+		return err
+	}
+	return sdk.Errorf(sdk.KindFatal, "", "upsert needs a unique index on exactly the contract's primary key, and none that is deferrable. Change the contract, or run: %s", sql)
+}
+
+// keySQL replaces a primary key of the contract's columns, which would go on refusing
+// rows that differ only in the new key. A key that the table fills itself stays.
+func (w *Writer) keySQL(ctx context.Context, t *target, columns string) (string, error) {
+	old, err := t.rel.primaryKeyWithin(ctx, w.conn, namesOf(t.fields))
+	if old == "" {
+		return fmt.Sprintf("create unique index on %s (%s);", t.name, columns), err
+	}
+	return fmt.Sprintf("alter table %s drop constraint %s, add primary key (%s);", t.name, quote(old), columns), err
 }

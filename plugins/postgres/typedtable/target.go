@@ -38,6 +38,13 @@ type field struct {
 	encode copyvalue.Encoder
 }
 
+func namesOf(fields []field) (names []string) {
+	for _, f := range fields {
+		names = append(names, f.name)
+	}
+	return names
+}
+
 func (c Config) newTarget(r route) *target {
 	p, names := c.Pattern, c.Pattern.names(r)
 	return &target{name: p.qualify(names[0]), refused: p.qualify(names[1]), deleted: p.qualify(names[2]), stored: names[0],
@@ -72,6 +79,9 @@ func (t *target) bindColumn(i int, col sdk.Column) (problems []string) {
 	}
 	if col.Nullable && have.notNull {
 		slog.Warn(t.advise(have, "is not null, so records without it will be refused", "drop not null"))
+	}
+	if have.typ.Narrower(col.Type) {
+		slog.Warn(t.advise(have, fmt.Sprintf("is %s, so some values of %s will be refused", have.declared, col.Type), "type "+have.typ.Widened(col.Type)))
 	}
 	t.add(t.withNanos(col, f), t.isKey(col), decides)
 	return nil
