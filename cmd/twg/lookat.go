@@ -2,19 +2,17 @@ package main
 
 import (
 	"os"
-	"path/filepath"
-	"slices"
 	"strings"
 )
 
 // lookAt suggests commands that read a target; empty: none is known.
 func lookAt(target string, typed bool) []string {
 	dir, ok := strings.CutPrefix(target, "directory ")
-	if !ok || strings.ContainsAny(dir, "'\"\\$`\n") {
+	if !ok || !quotable(dir) {
 		return nil
 	}
 	if typed {
-		return []string{`duckdb -c "select * from read_parquet('` + tableFiles(dir) + `', union_by_name = true) limit 5"`}
+		return lookAtTables(dir)
 	}
 	return []string{
 		// A value need not be UTF-8, and decode alone fails for what is not.
@@ -23,11 +21,27 @@ func lookAt(target string, typed bool) []string {
 	}
 }
 
-// tableFiles is the pattern for a directory that is one typed table, or has a folder for each.
-func tableFiles(dir string) string {
-	entries, _ := os.ReadDir(dir) // it is only a hint
-	if slices.ContainsFunc(entries, func(e os.DirEntry) bool { return filepath.Ext(e.Name()) == ".parquet" }) {
-		return dir + "/*.parquet"
+func lookAtTables(dir string) (commands []string) {
+	const most = 3
+	folders := tableFolders(dir)
+	for _, folder := range folders[:min(len(folders), most)] {
+		commands = append(commands, `duckdb -c "select * from read_parquet('`+folder+`/*.parquet', union_by_name = true) limit 5"`)
 	}
-	return dir + "/[a-zA-Z0-9~]*/*.parquet"
+	return commands
 }
+
+// tableFolders are the folders of a typed directory, or the directory if it is one table.
+func tableFolders(dir string) (folders []string) {
+	entries, _ := os.ReadDir(dir) // it is only a hint
+	for _, e := range entries {
+		if name := e.Name(); e.IsDir() && name[0] != '_' && name[0] != '.' && quotable(name) {
+			folders = append(folders, dir+"/"+name)
+		}
+	}
+	if folders == nil {
+		return []string{dir}
+	}
+	return folders
+}
+
+func quotable(path string) bool { return !strings.ContainsAny(path, "'\"\\$`\n") }
