@@ -64,12 +64,13 @@ type memoryPlan struct {
 // lie in buffers that are a little larger than they are. That was before the
 // collector had gcHeadroom, which matters where little is held: another pipeline
 // of two processes and a budget of 4 MiB took 39.1 MiB with it and 35.7 without.
-// The rest of the constant is for what was not tried.
-const hostConstant = 64 << 20
+// Arrow, CEL and the decoders add 15 MiB of program pages to all of these, with or
+// without a contract. The rest of the constant is for what was not tried.
+const hostConstant = 80 << 20
 
 // programBytes are the pages of the program's file in that: memory that the
-// collector does not know of.
-const programBytes = 20 << 20
+// collector does not know of. RssFile is 33 MiB for a raw pipeline and 35 for a typed one.
+const programBytes = 36 << 20
 
 // processBytes is a plugin's connection: goroutines, and the transport's
 // buffers.
