@@ -114,6 +114,7 @@ func (f *checkedFile) pipeline(ctx context.Context, l launcher, p *config.Pipeli
 		sinks[i] = k.plugin.capabilities()
 	}
 	f.diags = append(f.diags, config.CheckRoles(p, out.source.capabilities(), sinks)...)
+	f.checkFormats(out)
 	return out
 }
 

@@ -40,6 +40,7 @@ func TestExamples(t *testing.T) {
 	}
 	t.Run("without secrets", func(t *testing.T) { withoutSecrets(t, plugins) })
 	t.Run("pages", func(t *testing.T) { pageExamples(t, plugins) })
+	t.Run("formats", func(t *testing.T) { formatsMustAgree(t, plugins) })
 	t.Run("given up", func(t *testing.T) { givenUp(t, plugins) })
 	t.Run("quickstart runs", func(t *testing.T) { quickstart(t, plugins) })
 	t.Run("a secondary is rebuilt", func(t *testing.T) { rebuilt(t, plugins) })
