@@ -132,6 +132,12 @@ type Capabilities struct {
 	// KeepsRefused: a typed sink keeps refused records (RefusedLister). Without it
 	// the first one halts the pipeline.
 	KeepsRefused bool
+	// RefusedIn names, for people, where a sink puts refused records that it cannot
+	// read back: "table a.b.refused". Such a sink is no RefusedLister. It may be raw.
+	RefusedIn string
+	// WholeFrames asks for Typed.Whole in every batch. It is for a sink that cannot
+	// take back the other rows of a span when its table refuses one.
+	WholeFrames bool
 	// MaxBatchBytes bounds one batch's frame; zero: the transport's limit.
 	MaxBatchBytes int64
 	// HoldsUntilClose: receipts come when a file, not a batch, is complete;
@@ -156,6 +162,8 @@ type Capabilities struct {
 	// GivesUp are the safeguards that the settings of a source or sink turn off, for
 	// twg plan: each names its setting and says what may be lost.
 	GivesUp []string
+	// Notes are short sentences for twg plan about how a sink's target behaves.
+	Notes []string
 }
 
 // FlushesLater reports that receipts of such a sink promise nothing, and that

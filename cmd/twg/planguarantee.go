@@ -21,7 +21,7 @@ func guarantee(p *checkedPipeline) []string {
 		out = append(out, movement(p)...)
 	}
 	caps := gate.plugin.caps
-	out = slices.Concat(out, tableGuarantee(p), fileAgeNotes(p))
+	out = slices.Concat(out, tableGuarantee(p), fileAgeNotes(p), sinkNotes(p))
 	if caps.HoldsUntilClose && caps.MaxFileAge == 0 && p.Role != config.RoleRecovery {
 		out = append(out, fmt.Sprintf("The sink confirms when a file is complete; the host asks for it after %s at the latest.", p.MaxAckDelay))
 	}
@@ -33,6 +33,16 @@ func guarantee(p *checkedPipeline) []string {
 	}
 	if p.Role == config.RoleIngest {
 		out = append(out, `role = "ingest": a host that does recovery is needed elsewhere once there are secondary sinks.`)
+	}
+	return out
+}
+
+// sinkNotes are what the sinks say about their targets.
+func sinkNotes(p *checkedPipeline) (out []string) {
+	for _, s := range p.sinks {
+		if notes := s.plugin.caps.Notes; len(notes) > 0 {
+			out = append(out, fmt.Sprintf("%q: %s", s.Name, strings.Join(notes, " ")))
+		}
 	}
 	return out
 }

@@ -119,7 +119,7 @@ func duplicates(sink sdk.Capabilities, gates bool) string {
 // outageNotes are the conditions that do not fit into the table.
 func outageNotes(p *checkedPipeline) []string {
 	if p.Role == config.RoleRecovery {
-		return nil
+		return sinkNotes(p)
 	}
 	var out []string
 	if why := rejoinOf(p.source).why; why != "" {
@@ -134,5 +134,5 @@ func outageNotes(p *checkedPipeline) []string {
 	if p.Role == config.RoleIngest && len(p.secondaries()) > 0 {
 		out = append(out, `This host rebuilds nothing: run another with role = "recovery" or "both".`)
 	}
-	return out
+	return append(out, sinkNotes(p)...)
 }

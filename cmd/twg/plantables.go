@@ -22,7 +22,9 @@ func (s checkedSink) mode() string {
 
 func (s checkedSink) upserts() bool { return s.mode() == "upsert" }
 
-func (s checkedSink) keepsRefused() bool { return s.typed() && s.plugin.caps.KeepsRefused }
+func (s checkedSink) keepsRefused() bool {
+	return s.typed() && s.plugin.caps.KeepsRefused || s.plugin.caps.RefusedIn != ""
+}
 
 // tableLine says in a few words what a typed sink makes of records.
 func tableLine(p *checkedPipeline, s checkedSink) string {
@@ -73,7 +75,7 @@ func modeText(s checkedSink) string {
 
 // refusedWait is the plan's cell for a gating sink that keeps refused records.
 func refusedWait(p *checkedPipeline) string {
-	if p.MaxRefusedPercent >= 100 {
+	if p.MaxRefusedPercent >= 100 || !p.gate().typed() {
 		return "none"
 	}
 	return fmt.Sprintf("halts above %g %%", p.MaxRefusedPercent)
@@ -82,8 +84,11 @@ func refusedWait(p *checkedPipeline) string {
 // keptRefused says where a sink's refused records go, and when they are too many.
 func keptRefused(p *checkedPipeline, s checkedSink) string {
 	text := fmt.Sprintf("%q keeps the record with its reason beside the table, as durably as a row, and goes on. twg refused lists and retries such records.", s.Name)
+	if place := s.plugin.caps.RefusedIn; place != "" {
+		text = fmt.Sprintf("%q keeps the record with its reason in %s, as durably as a row, and goes on. twg refused cannot read it there.", s.Name, place)
+	}
 	switch {
-	case p.MaxRefusedPercent >= 100 || p.Role == config.RoleRecovery:
+	case p.MaxRefusedPercent >= 100 || !s.typed() || p.Role == config.RoleRecovery:
 		return text
 	case s.Gates():
 		return text + fmt.Sprintf(" More than %g %% of 1,000 or more (max_refused_percent) halt the pipeline until twg run --accept-refused.", p.MaxRefusedPercent)

@@ -36,7 +36,7 @@ type refusedStore struct {
 	sink     checkedSink
 }
 
-func keepsRefused(s checkedSink) bool { return s.typed() && s.plugin.caps.KeepsRefused }
+func listsRefused(s checkedSink) bool { return s.keepsRefused() && s.plugin.caps.RefusedIn == "" }
 
 // eachSink calls do for the chosen sinks. It returns a, with the file's secrets
 // hidden in its output.
@@ -63,16 +63,26 @@ func (c *refusedFlags) chooses(p *config.Pipeline, s *config.Sink) bool {
 }
 
 func (c *refusedFlags) sinksOf(f *storeFile) (out []refusedStore, _ error) {
+	var unreadable []error
 	for _, p := range f.pipelines {
 		for _, s := range p.sinks {
-			if c.chooses(p.Pipeline, s.Sink) && keepsRefused(s) {
+			switch {
+			case !c.chooses(p.Pipeline, s.Sink):
+			case s.plugin.caps.RefusedIn != "":
+				unreadable = append(unreadable, fmt.Errorf("sink %q cannot read its refused records back; query %s", s.Name, s.plugin.caps.RefusedIn))
+			case listsRefused(s):
 				out = append(out, refusedStore{f, p, s})
 			}
 		}
 	}
 	switch {
 	case len(out) > 0:
+		for _, err := range unreadable {
+			fmt.Fprintln(f.app.stderr, "left out:", err)
+		}
 		return out, nil
+	case len(unreadable) > 0:
+		return nil, usageError("%w", errors.Join(unreadable...))
 	case c.Sink != "":
 		return nil, usageError("%s has no typed sink %q that keeps refused records", c.File, c.Sink)
 	}

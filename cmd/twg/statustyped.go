@@ -56,7 +56,7 @@ func askHost(ctx context.Context, c *config.Admin, pipeline string) (view.Pipeli
 }
 
 func (s *typedStatus) countRefused(ctx context.Context, f *storeFile, p *checkedPipeline, wanted func(sdk.Stream) bool) error {
-	if !keepsRefused(p.gate()) {
+	if !listsRefused(p.gate()) {
 		return nil
 	}
 	s.KeptRefused = new(int64)

@@ -66,7 +66,7 @@ func (r *run) summary() summary {
 func (s *pipelineSummary) addTables(p *pipelineRun) {
 	s.Tables, s.Contracts = p.typed.view(), p.drift.view()
 	s.lines = append(s.lines, outcomeLines(s.Tables)...)
-	if totalRefused(s.Tables) > 0 && slices.ContainsFunc(p.sinks, keepsRefused) {
+	if totalRefused(s.Tables) > 0 && slices.ContainsFunc(p.sinks, listsRefused) {
 		s.lines = append(s.lines, "see what was refused: "+p.listRefused)
 	}
 	s.lines = append(s.lines, driftLines(s.Contracts)...)

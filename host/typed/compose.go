@@ -10,7 +10,7 @@ import (
 // compose makes the typed batch for a part of raw.
 func (w *writer) compose(raw *sdk.Batch, p *part) (_ *sdk.Batch, err error) {
 	p.typed.Retry = w.use.Path == Retry
-	p.typed.Whole = p.typed.Retry || w.tables.whole.wanted()
+	p.typed.Whole = p.typed.Retry || w.tables.cfg.Caps.WholeFrames || w.tables.whole.wanted()
 	b := &sdk.Batch{Typed: p.typed, Free: p.free, Rows: rowsOf(p.pieces)}
 	if len(p.pieces) == 0 {
 		p.pieces = filler(raw.Spans[0])

@@ -1420,6 +1420,13 @@ type Capabilities struct {
 	Upserts bool `protobuf:"varint,22,opt,name=upserts,proto3" json:"upserts,omitempty"`
 	// Of a typed sink: it keeps refused records and serves ListRefused.
 	KeepsRefused bool `protobuf:"varint,23,opt,name=keeps_refused,json=keepsRefused,proto3" json:"keeps_refused,omitempty"`
+	// For people: where the sink puts refused records that it cannot read back.
+	// Such a sink does not serve ListRefused.
+	RefusedIn string `protobuf:"bytes,30,opt,name=refused_in,json=refusedIn,proto3" json:"refused_in,omitempty"`
+	// Of a typed sink: every batch is to be whole.
+	WholeFrames bool `protobuf:"varint,31,opt,name=whole_frames,json=wholeFrames,proto3" json:"whole_frames,omitempty"`
+	// For people: how the sink's target behaves.
+	Notes []string `protobuf:"bytes,32,rep,name=notes,proto3" json:"notes,omitempty"`
 	// With feature "roles": the store keeps windows and the lanes besides raw.
 	// Without the feature, offset_store and replayable together say so.
 	Windows bool `protobuf:"varint,40,opt,name=windows,proto3" json:"windows,omitempty"`
@@ -1618,6 +1625,27 @@ func (x *Capabilities) GetKeepsRefused() bool {
 		return x.KeepsRefused
 	}
 	return false
+}
+
+func (x *Capabilities) GetRefusedIn() string {
+	if x != nil {
+		return x.RefusedIn
+	}
+	return ""
+}
+
+func (x *Capabilities) GetWholeFrames() bool {
+	if x != nil {
+		return x.WholeFrames
+	}
+	return false
+}
+
+func (x *Capabilities) GetNotes() []string {
+	if x != nil {
+		return x.Notes
+	}
+	return nil
 }
 
 func (x *Capabilities) GetWindows() bool {
@@ -7982,7 +8010,7 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x11ConfigureResponse\x128\n" +
 	"\fcapabilities\x18\x01 \x01(\v2\x14.twg.v1.CapabilitiesR\fcapabilities\x124\n" +
 	"\vdiagnostics\x18\x02 \x03(\v2\x12.twg.v1.DiagnosticR\vdiagnostics\x12\x1a\n" +
-	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\xdf\x06\n" +
+	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\xb7\a\n" +
 	"\fCapabilities\x122\n" +
 	"\bposition\x18\x01 \x01(\x0e2\x16.twg.v1.PositionRegimeR\bposition\x12&\n" +
 	"\x06origin\x18\x02 \x01(\x0e2\x0e.twg.v1.OriginR\x06origin\x12\x18\n" +
@@ -8012,7 +8040,11 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\bgives_up\x18\x14 \x03(\tR\agivesUp\x12%\n" +
 	"\x0fmax_file_age_ms\x18\x15 \x01(\x03R\fmaxFileAgeMs\x12\x18\n" +
 	"\aupserts\x18\x16 \x01(\bR\aupserts\x12#\n" +
-	"\rkeeps_refused\x18\x17 \x01(\bR\fkeepsRefused\x12\x18\n" +
+	"\rkeeps_refused\x18\x17 \x01(\bR\fkeepsRefused\x12\x1d\n" +
+	"\n" +
+	"refused_in\x18\x1e \x01(\tR\trefusedIn\x12!\n" +
+	"\fwhole_frames\x18\x1f \x01(\bR\vwholeFrames\x12\x14\n" +
+	"\x05notes\x18  \x03(\tR\x05notes\x12\x18\n" +
 	"\awindows\x18( \x01(\bR\awindows\x123\n" +
 	"\vanswer_time\x18) \x01(\v2\x12.twg.v1.AnswerTimeR\n" +
 	"answerTime\"=\n" +

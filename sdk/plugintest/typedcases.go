@@ -15,10 +15,10 @@ var typedCases = []testCase[*typedRig]{
 	{"table-refuses", "A row that the table refuses is retryable until the batch is whole; then it is kept, and named in the outcome.", keepsRefused, typedTableRefuses},
 	{"order", "A sink that upserts writes a span only where its coverage ends, and skips what it holds.", upserts, typedOrder},
 	{"order-secondary", "So it does as a secondary, and its inventory says where it goes on.", func(c sdk.Capabilities) bool { return c.Upserts && c.OwnCoverage }, typedOrderAsSecondary},
-	{"retry-order", "A retry neither overwrites a newer row nor brings back a deleted one.", func(c sdk.Capabilities) bool { return c.Upserts && c.KeepsRefused }, typedRetryOrder},
+	{"retry-order", "A retry neither overwrites a newer row nor brings back a deleted one.", func(c sdk.Capabilities) bool { return c.Upserts && keepsRefused(c) }, typedRetryOrder},
 }
 
-func keepsRefused(c sdk.Capabilities) bool { return c.KeepsRefused }
+func keepsRefused(c sdk.Capabilities) bool { return c.KeepsRefused && c.RefusedIn == "" }
 func upserts(c sdk.Capabilities) bool      { return c.Upserts }
 
 func typedCapabilities(r *typedRig) {
