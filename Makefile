@@ -46,6 +46,7 @@ soak:
 # MUTANT=commit-on-send, no-fsync or skip-coverage must be caught. BROKER=kafka:
 # over a real one, which is restarted too. SINK=postgres: into a real database,
 # likewise; MUTANT= commit-on-send, commit-on-write or no-epoch. HOSTS=2: two side by side.
+# SINK=zerobus: into a fake server, which is killed too.
 # POSITIONS=store: named partitions, whose position the sink keeps; HOSTS=2: with rivals.
 # TOPOLOGY=raw-first: a host that ingests, two that recover, two secondaries; MUTANT=
 # no-fence, cover-before-receipt or no-live-floor.
@@ -72,7 +73,7 @@ model:
 	@docs/model/run.sh $(WHAT)
 
 generate:
-	$(GO) generate ./internal/twgpb
+	$(GO) generate ./internal/twgpb ./plugins/zerobus/zerobuspb
 
 fmt:
 	gofmt -l -w cmd host internal plugins sdk test bench

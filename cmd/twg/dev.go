@@ -8,7 +8,8 @@ import (
 )
 
 type devCmd struct {
-	Kafka devKafkaCmd `cmd:"" help:"Serve the Kafka protocol from this process, with topics loaded from files. For trying out; no product broker."`
+	Kafka   devKafkaCmd   `cmd:"" help:"Serve the Kafka protocol from this process, with topics loaded from files. For trying out; no product broker."`
+	Zerobus devZerobusCmd `cmd:"" help:"Serve a fake of Zerobus Ingest, and print the rows that come."`
 }
 
 type devKafkaCmd struct {

@@ -21,7 +21,7 @@ func twg(args ...string) (code int, stdout, stderr string) {
 // Every example is valid, in the standard layout, and run on the data beside
 // it where it can be.
 func TestExamples(t *testing.T) {
-	plugins := rig.Build(t, "plugins/kafka-source", "plugins/file-source", "plugins/socket-source", "plugins/parquet", "plugins/postgres")
+	plugins := rig.Build(t, "plugins/kafka-source", "plugins/file-source", "plugins/socket-source", "plugins/parquet", "plugins/postgres", "plugins/zerobus")
 	t.Setenv("TWG_SCHEMA", "../../examples/schemas/reading.proto")
 	files, err := filepath.Glob("../../examples/hcl/*.hcl")
 	if err != nil || len(files) == 0 {

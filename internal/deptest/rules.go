@@ -68,8 +68,8 @@ var rules = []rule{
 		},
 	},
 	{
-		"gRPC and protobuf stay behind internal/wire, so that a carrier can be replaced",
-		except("internal", "sdk/serve", "host/plugins"),
+		"gRPC and protobuf stay behind internal/wire, so that a carrier can be replaced; for Zerobus they are the driver",
+		except("internal", "sdk/serve", "host/plugins", "plugins/zerobus", "bench"),
 		func(pkg, imp string) bool {
 			readsRecords := pkg == "host/contract/protobuf" && below("google.golang.org/protobuf")(imp)
 			return below("google.golang.org")(imp) && !readsRecords
@@ -133,6 +133,11 @@ var rules = []rule{
 		"the broker for trying twg out is the command's own, nothing of it is on the way of real records",
 		except("cmd/twg", "bench", "test", "internal/devkafka"),
 		func(_, imp string) bool { return below("./internal/devkafka")(imp) },
+	},
+	{
+		"the fake Zerobus server is for tests and twg dev",
+		except("cmd/twg", "bench", "test"),
+		func(_, imp string) bool { return below("./plugins/zerobus/zerobustest")(imp) },
 	},
 	{
 		"a command is the end of the line",

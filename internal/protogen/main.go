@@ -1,6 +1,6 @@
-// Command protogen turns proto/twg/v1 into internal/twgpb. It parses the
+// Command protogen turns a .proto into Go: protogen DIR FILE OUT. It parses the
 // .proto itself, so that no protoc is needed, and runs the two generators
-// that go.mod pins. `go generate ./internal/twgpb` calls it.
+// that go.mod pins. `make generate` calls it.
 package main
 
 import (
@@ -18,16 +18,14 @@ import (
 	"google.golang.org/protobuf/types/pluginpb"
 )
 
-const file = "twg/v1/twg.proto"
-
 func main() {
-	if err := run(os.Args[1], os.Args[2]); err != nil {
+	if err := run(os.Args[1], os.Args[2], os.Args[3]); err != nil {
 		fmt.Fprintln(os.Stderr, "protogen:", err)
 		os.Exit(1)
 	}
 }
 
-func run(protoDir, outDir string) error {
+func run(protoDir, file, outDir string) error {
 	c := protocompile.Compiler{
 		Resolver:       protocompile.WithStandardImports(&protocompile.SourceResolver{ImportPaths: []string{protoDir}}),
 		SourceInfoMode: protocompile.SourceInfoStandard,
@@ -45,8 +43,11 @@ func run(protoDir, outDir string) error {
 }
 
 func generate(tool string, files linker.Files, outDir string) error {
-	req := &pluginpb.CodeGeneratorRequest{FileToGenerate: []string{file}, Parameter: proto.String("paths=source_relative")}
+	req := &pluginpb.CodeGeneratorRequest{FileToGenerate: []string{files[0].Path()}, Parameter: proto.String("paths=source_relative")}
 	for _, f := range files {
+		for i := range f.Imports().Len() {
+			req.ProtoFile = append(req.ProtoFile, protodesc.ToFileDescriptorProto(f.Imports().Get(i)))
+		}
 		req.ProtoFile = append(req.ProtoFile, protodesc.ToFileDescriptorProto(f))
 	}
 	in, err := proto.Marshal(req)

@@ -2,4 +2,4 @@
 // internal/wire imports it.
 package twgpb
 
-//go:generate go run ../protogen ../../proto .
+//go:generate go run ../protogen ../../proto twg/v1/twg.proto .

@@ -1,0 +1,43 @@
+package encode
+
+import (
+	"fmt"
+	"unicode/utf8"
+	"unsafe"
+
+	"github.com/twg-io/twg/plugins/zerobus/delta"
+)
+
+// cell is one value. Its column's type says which member counts.
+type cell struct {
+	null  bool
+	n     int64 // also a bool
+	f     float64
+	s     string // also bytes
+	items []cell // of an array or a struct
+}
+
+// bytesCell does not copy b, which must stay as it is until the row is encoded.
+func bytesCell(b []byte) cell {
+	return cell{null: b == nil, s: unsafe.String(unsafe.SliceData(b), len(b))}
+}
+
+// Misfit is a value that its column cannot hold.
+type Misfit struct{ Column, Problem string }
+
+func (m *Misfit) Error() string { return "column " + m.Column + " " + m.Problem }
+
+const lacksValue = "is NOT NULL and has no value"
+
+// check finds what neither encoding can write.
+func (f *field) check(c *cell) error {
+	switch bits := f.Type.Kind.Bits(); {
+	case c.null && f.NotNull:
+		return &Misfit{f.Name, lacksValue}
+	case bits > 0 && c.n<<(64-bits)>>(64-bits) != c.n:
+		return &Misfit{f.Name, fmt.Sprintf("is %s, too small for %d", f.Type, c.n)}
+	case f.Type.Kind == delta.String && !utf8.ValidString(c.s):
+		return &Misfit{f.Name, "is STRING, and the value is not UTF-8"}
+	}
+	return nil
+}

@@ -1,0 +1,65 @@
+package zerobustest
+
+import (
+	"cmp"
+	"encoding/json"
+	"net/http"
+	"strings"
+
+	"github.com/twg-io/twg/plugins/zerobus/delta"
+)
+
+type object = map[string]any
+
+func (s *Server) routes() http.Handler {
+	mux := http.NewServeMux()
+	mux.HandleFunc("POST /oidc/v1/token", s.issueToken)
+	mux.HandleFunc("GET /api/2.1/unity-catalog/tables/{name}", s.describeTable)
+	return mux
+}
+
+func answer(w http.ResponseWriter, body object) {
+	w.Header().Set("Content-Type", "application/json")
+	_ = json.NewEncoder(w).Encode(body) // the client may be gone
+}
+
+func (s *Server) describeTable(w http.ResponseWriter, r *http.Request) {
+	switch columns, _ := s.lookUp(r.PathValue("name")); {
+	case s.authorize(r.Header.Get("Authorization"), catalogScope) != nil:
+		http.Error(w, `{"error_code":"UNAUTHENTICATED"}`, http.StatusUnauthorized)
+	case columns == nil:
+		http.Error(w, `{"error_code":"TABLE_DOES_NOT_EXIST"}`, http.StatusNotFound)
+	default:
+		answer(w, object{"full_name": r.PathValue("name"), "table_type": "MANAGED", "columns": catalogColumns(columns)})
+	}
+}
+
+func catalogColumns(columns []delta.Column) (out []object) {
+	for i, field := range sparkFields(columns) {
+		c := columns[i]
+		text, _ := json.Marshal(field) // strings and bools cannot fail
+		out = append(out, object{"name": c.Name, "position": c.Position, "nullable": !c.NotNull, "type_text": strings.ToLower(c.Type.String()), "type_json": string(text)})
+	}
+	return out
+}
+
+func sparkFields(columns []delta.Column) (out []object) {
+	for _, c := range columns {
+		out = append(out, object{"name": c.Name, "type": sparkType(c.Type), "nullable": !c.NotNull, "metadata": object{}})
+	}
+	return out
+}
+
+var sparkNames = map[delta.Kind]string{delta.Byte: "byte", delta.Short: "short", delta.Int: "integer", delta.Long: "long"}
+
+func sparkType(t delta.Type) any {
+	switch t.Kind {
+	case delta.Array:
+		return object{"type": "array", "elementType": sparkType(*t.Elem), "containsNull": true}
+	case delta.Map:
+		return object{"type": "map", "keyType": sparkType(*t.Key), "valueType": sparkType(*t.Elem), "valueContainsNull": true}
+	case delta.Struct:
+		return object{"type": "struct", "fields": sparkFields(t.Fields)}
+	}
+	return cmp.Or(sparkNames[t.Kind], strings.ToLower(t.String()))
+}
