@@ -11,6 +11,7 @@ faults() { go run ./test/faults -dir "out/${FUNCNAME[1]}" -seed "${SEED:-7}" "$@
 kills() { faults -kills 100; }
 kills_two_hosts() { faults -kills 100 -broker kafka -hosts 2; }
 kills_postgres() { faults -kills 100 -broker kafka -sink postgres; }
+kills_zerobus() { faults -kills 100 -sink zerobus; }
 kills_named() { faults -kills 100 -positions store -hosts 2; }
 kills_raw_first() { faults -kills 100 -topology raw-first; }
 kills_append() { faults -kills 100 -topology typed -mode append; }
@@ -33,5 +34,6 @@ step kills_append
 step slow_tests
 step kills
 step kills_named
+step kills_zerobus
 finish
 printf '\nAll of it passed, in %s s.\n' "$SECONDS"

@@ -72,6 +72,8 @@ func (r *run) judge(ctx context.Context, stalled error) (*verdict, error) {
 		if err != nil {
 			return nil, err
 		}
+	} else if r.fake != nil {
+		r.readLog(v)
 	} else {
 		r.readFiles(v)
 	}

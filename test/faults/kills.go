@@ -23,6 +23,9 @@ func (r *run) killAll(ctx context.Context, kills []schedule.Kill) (stalled error
 	if s, ok := r.broker.(service); ok {
 		k.services[schedule.Broker] = s
 	}
+	if r.fake != nil {
+		k.services[schedule.Database] = r.fake
+	}
 	if r.db != nil {
 		k.services[schedule.Database] = r.db
 	}

@@ -10,6 +10,7 @@ import (
 var mutants = map[string][]string{
 	"parquet":  {"commit-on-send", "no-fsync", "skip-coverage"},
 	"postgres": {"commit-on-send", "commit-on-write", "no-epoch"},
+	"zerobus":  {"commit-on-send"},
 }
 
 // rawFirstMutants are the ones that the topology raw-first is there to find.

@@ -28,6 +28,7 @@ type options struct {
 	positions     string
 	topology      string
 	mode          string
+	zerobusBlock  string // known once the fake server listens
 }
 
 func parseOptions(args []string, stderr io.Writer) (options, error) {
@@ -47,7 +48,7 @@ func parseOptions(args []string, stderr io.Writer) (options, error) {
 	fs.IntVar(&o.freeze, "freeze", 0, "after how many kills a plugin is stopped for good and must be replaced (about 20 s each); 0: never")
 	fs.StringVar(&o.broker, "broker", "fake", "fake: an in-process broker that is not killed; kafka: a real one, whose restarts are among the faults")
 	fs.StringVar(&o.protocol, "group-protocol", "classic", "of kafka-source: classic or, over a real broker, consumer (KIP-848)")
-	fs.StringVar(&o.sink, "sink", "parquet", "where the records go: parquet, or postgres, a real server whose restarts are among the faults")
+	fs.StringVar(&o.sink, "sink", "parquet", "where the records go: parquet; or postgres (a real server) or zerobus (a fake one), whose restarts are among the faults")
 	fs.StringVar(&o.positions, "positions", "broker", "who keeps the position: broker, for a group, or store: the sink, for named partitions")
 	fs.IntVar(&o.hosts, "hosts", 1, "how many hosts run side by side in one group; with -positions store, 2: a second one starts from time to time and takes over")
 	fs.BoolVar(&o.race, "race", false, "build with the race detector; a race fails the run (needs a C compiler)")
@@ -59,6 +60,9 @@ func parseOptions(args []string, stderr io.Writer) (options, error) {
 	}
 	if o.rawFirst() || o.typedGates() {
 		o.sink = "postgres"
+	}
+	if o.sink == "zerobus" { // it has no fence for a sleeper to meet
+		o.sleepers = 0
 	}
 	if o.kills == 0 {
 		if o.kills = 100; o.mutant != "" {
@@ -81,7 +85,9 @@ func (o options) check(fs *flag.FlagSet) error {
 	case o.protocol != "classic" && o.protocol != "consumer":
 		return fmt.Errorf("-group-protocol %q is neither classic nor consumer", o.protocol)
 	case mutants[o.sink] == nil:
-		return fmt.Errorf("-sink %q is neither parquet nor postgres", o.sink)
+		return fmt.Errorf("-sink %q is none of parquet, postgres and zerobus", o.sink)
+	case o.sink == "zerobus" && (o.named() || o.hosts > 1):
+		return errors.New("-sink zerobus keeps no positions and has no fence: it runs with one host in a group")
 	case o.topology != "one-sink" && !o.rawFirst() && !o.typedGates():
 		return fmt.Errorf("-topology %q is none of one-sink, typed and raw-first", o.topology)
 	case o.typed() && (o.topology == "one-sink" || o.mode != "append" && o.mode != "upsert"):
@@ -127,6 +133,8 @@ func (o options) points() []schedule.Point {
 	switch {
 	case o.rawFirst():
 		points = append(schedule.RawFirstPoints(), schedule.DatabasePoints()...)
+	case o.sink == "zerobus":
+		points = schedule.ZerobusPoints()
 	case o.sink == "postgres":
 		points = append(schedule.PostgresPoints(), schedule.DatabasePoints()...)
 	}

@@ -40,6 +40,8 @@ func writePipeline(dir, broker, files string, opt options, wider bool) (string, 
 	switch {
 	case opt.rawFirst():
 		role, sink = fmt.Sprintf("  role          = env(%q)\n", hostRoleEnv), rawFirstBlocks(files)
+	case opt.sink == "zerobus":
+		sink = opt.zerobusBlock
 	case opt.sink == "postgres":
 		sink = postgresBlock("")
 	}

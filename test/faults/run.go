@@ -27,7 +27,8 @@ type run struct {
 	broker broker
 	tap    *tap.Tap
 	starts *starts
-	db     *database // nil: the sink writes files
+	db     *database    // nil: the sink writes files
+	fake   *fakeZerobus // nil: the sink is another
 	ctl    *control.Server
 	hosts  *hosts
 	prod   *produce.Producer
@@ -103,14 +104,11 @@ func (r *run) all(ctx context.Context, bin string, kills []schedule.Kill) (*verd
 	r.starts = newStarts(func() []control.Process {
 		return r.ctl.Live(func(p control.Process) bool { return roleOf(p.Role) == schedule.Source })
 	})
-	if r.opt.sink == "postgres" {
-		if r.db, err = startDatabase(ctx); err != nil {
-			return nil, err
-		}
-		defer r.db.close()
-		r.watch.table = newTableWatch(r.db.DSN(""))
-		defer r.watch.table.close()
+	closeTarget, err := r.startTarget(ctx, bin, sockets)
+	if err != nil {
+		return nil, err
 	}
+	defer closeTarget()
 	if r.broker, err = r.startBroker(ctx); err != nil {
 		return nil, err
 	}
@@ -134,6 +132,22 @@ func (r *run) all(ctx context.Context, bin string, kills []schedule.Kill) (*verd
 		wg.Go(func() { r.lanes.run(background) })
 	}
 	return r.underLoad(ctx, kills)
+}
+
+// startTarget starts the server that the sink writes to, if it has one.
+func (r *run) startTarget(ctx context.Context, bin, sockets string) (stop func(), err error) {
+	switch r.opt.sink {
+	case "zerobus":
+		r.fake, err = r.startZerobus(ctx, bin, filepath.Join(sockets, "z"))
+		return r.fake.close, err
+	case "postgres":
+		if r.db, err = startDatabase(ctx); err != nil {
+			return nil, err
+		}
+		r.watch.table = newTableWatch(r.db.DSN(""))
+		return func() { r.watch.table.close(); r.db.close() }, nil
+	}
+	return func() {}, nil
 }
 
 func (r *run) startHost(bin, socket string) error {

@@ -28,6 +28,7 @@ type watcher struct {
 	group string // empty: there is none
 	dir   string
 	table *tableWatch // instead of dir, where the sink writes into a table
+	log   *logWatch   // set if dir holds the log of a fake Zerobus server
 	begun time.Time
 
 	mu         sync.Mutex
@@ -142,6 +143,9 @@ func (w *watcher) relied(ctx context.Context, why string, partition int32, next 
 		return
 	}
 	files := filesBelow(w.dir)
+	if w.log != nil {
+		files = w.readNewEntries()
+	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.samples = append(w.samples, verify.Sample{Why: why, At: time.Since(w.begun), Committed: map[int32]int64{partition: next}, Files: files})
@@ -179,6 +183,10 @@ func (w *watcher) note(s verify.Sample) {
 // the order of the log. Where a listing shows a file and not yet the one
 // before, the rest waits for the next time.
 func (w *watcher) readNewFiles() {
+	if w.log != nil {
+		w.readNewEntries()
+		return
+	}
 	files := visibleFiles(w.dir)
 	w.mu.Lock()
 	defer w.mu.Unlock()

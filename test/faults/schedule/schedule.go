@@ -72,6 +72,17 @@ func PostgresPoints() []Point {
 	)
 }
 
+// ZerobusPoints are those with the zerobus sink. Its fake server is killed before
+// it stores a message, or between storing and answering.
+func ZerobusPoints() []Point {
+	return append(common(),
+		Point{Sink, "sent", 12, ""},
+		Point{Sink, "acked", 12, ""},
+		Point{Database, "received", 1, ""},
+		Point{Database, "stored", 1, ""},
+	)
+}
+
 // DatabasePoints are the ways in which the sink's database goes away: all its
 // processes are killed, or it is stopped, without a checkpoint or with one, and
 // started again on the same data.
