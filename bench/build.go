@@ -99,7 +99,7 @@ func (h *harness) compile(ctx context.Context) error {
 		}
 		return o.tree().compile(ctx, o.profile, twgPrograms...)
 	}
-	if err := o.tree().compile(ctx, o.profile, append([]program{yardstickProgram}, twgPrograms...)...); err != nil {
+	if err := o.tree().compile(ctx, o.profile, append([]program{yardstickProgram, zerobusProgram}, twgPrograms...)...); err != nil {
 		return err
 	}
 	if !o.has(flowRow) {

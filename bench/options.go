@@ -51,6 +51,7 @@ var allCases = []benchCase{
 	{appendRow + "-postgres", ordersTopic, "none", postgresSink, appendRow},
 	{upsertRow, ordersTopic, "none", postgresSink, upsertRow},
 	{appendRow + "-parquet", ordersTopic, "none", parquetSink, appendRow},
+	{zerobusRow, "plain", "none", "", zerobusRow},
 }
 
 // topics are those that the case reads, all of one codec.

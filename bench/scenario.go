@@ -84,6 +84,8 @@ func (h *harness) measureScenario(ctx context.Context, c benchCase) (scenario, e
 		run, conclude = h.recoveryPair, concludeRecovery
 	case flowRow:
 		run, conclude = h.flowPair, concludeFlow
+	case zerobusRow:
+		run, conclude = h.zerobusPair, concludeZerobus
 	case decodeRow:
 		run, conclude = h.decodePair, concludeDecode
 	case appendRow:

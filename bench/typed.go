@@ -33,7 +33,7 @@ func (h *harness) appendPair(ctx context.Context, c benchCase, swap bool) (sampl
 	if c.sink == postgresSink {
 		typed = typedTable{rawTable{h.database, 1}, "append"}
 	}
-	s, out, err := h.inTurn(ctx, swap, entrant{ofTyped, twg, typed}, entrant{ofRaw, twg, h.place(c, 1)})
+	s, out, err := h.inTurn(ctx, ordersTopic, swap, entrant{ofTyped, twg, typed}, entrant{ofRaw, twg, h.place(c, 1)})
 	if err == nil && out[0].ids != out[1].ids {
 		err = errors.New("wrong result: the typed and the raw sink hold different records")
 	}
@@ -42,20 +42,20 @@ func (h *harness) appendPair(ctx context.Context, c benchCase, swap bool) (sampl
 
 func (h *harness) upsertPair(ctx context.Context, _ benchCase, swap bool) (sample, error) {
 	table := typedTable{rawTable{h.database, 1}, "upsert"}
-	s, out, err := h.inTurn(ctx, swap, entrant{ofTyped, twg, table}, entrant{ofLoop, yardstick, table})
+	s, out, err := h.inTurn(ctx, ordersTopic, swap, entrant{ofTyped, twg, table}, entrant{ofLoop, yardstick, table})
 	if err == nil && out[0].content != out[1].content {
 		err = errors.New("wrong result: the tables of twg and the staging loop differ")
 	}
 	return s, err
 }
 
-func (h *harness) inTurn(ctx context.Context, swap bool, entrants ...entrant) (s sample, out []output, err error) {
+func (h *harness) inTurn(ctx context.Context, topic string, swap bool, entrants ...entrant) (s sample, out []output, err error) {
 	if swap {
 		slices.Reverse(entrants)
 	}
 	s = sample{}
 	for _, e := range entrants {
-		o, err := h.runOnce(ctx, e.who, e.where, ordersTopic)
+		o, err := h.runOnce(ctx, e.who, e.where, topic)
 		if err != nil {
 			return nil, nil, err
 		}

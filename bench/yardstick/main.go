@@ -29,6 +29,8 @@ type config struct {
 	dsn, table string // dsn is empty: files
 	rowsPerTx  int64
 	upsert     bool
+
+	zerobus, token, descriptor string
 }
 
 // writeFunc drains the polls.
@@ -36,6 +38,9 @@ type writeFunc func(context.Context, config, *reader, <-chan poll) (summary, err
 
 // open makes what is written to.
 func open(ctx context.Context, c config) (w writeFunc, done func(), err error) {
+	if c.zerobus != "" {
+		return openZerobus(ctx, c)
+	}
 	if c.dsn == "" {
 		return write, func() {}, nil
 	}
@@ -65,6 +70,9 @@ func main() {
 	flag.StringVar(&c.table, "table", "raw", "table to make there, in lower case")
 	flag.Int64Var(&c.rowsPerTx, "rows-per-tx", 5000, "rows of a transaction, about")
 	flag.BoolVar(&c.upsert, "upsert", false, "decode the bench's orders, and keep the newest of each id")
+	flag.StringVar(&c.zerobus, "zerobus", "", "address of a fake Zerobus server that has -table, instead of -dir")
+	flag.StringVar(&c.token, "token", "", "token of that server")
+	flag.StringVar(&c.descriptor, "descriptor", "", "descriptor of the raw columns, in hex")
 	flag.Parse()
 	c.brokers = strings.Split(*brokers, ",")
 	s, err := run(context.Background(), c)
