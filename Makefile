@@ -64,13 +64,13 @@ faults:
 bench:
 	@$(GO) run ./bench
 
-# Every order of events that two hosts and a few faults allow: docs/model. WHAT=
+# Every order of events that two hosts and a few faults allow: docs/internals/model. WHAT=
 # names other lines: all, recovery/fast, core/pq-2full.
 model:
 	@command -v spin >/dev/null && command -v gcc >/dev/null || { \
 	  root() { if [ "$$(id -u)" = 0 ]; then "$$@"; else sudo "$$@"; fi; }; \
 	  root apt-get update -qq && root apt-get install -y -qq --no-install-recommends spin gcc libc6-dev; }
-	@docs/model/run.sh $(WHAT)
+	@docs/internals/model/run.sh $(WHAT)
 
 generate:
 	$(GO) generate ./internal/twgpb ./plugins/zerobus/zerobuspb
@@ -80,4 +80,4 @@ fmt:
 	@for f in examples/hcl/*.hcl; do $(GO) run ./cmd/twg fmt $$f || exit 1; done
 
 clean:
-	rm -rf bin dist out bench/out test/.cache docs/model/build
+	rm -rf bin dist out bench/out test/.cache docs/internals/model/build

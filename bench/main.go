@@ -2,7 +2,7 @@
 // Parquet and to PostgreSQL, the same records, the same durability, alternating in
 // one run. Other rows are of secondaries and recovery, and of what flow control
 // costs. With BASE, a commit, it measures this tree against that one instead. It
-// prints a table and writes bench/out/latest.json; docs/bench.md explains both.
+// prints a table and writes bench/out/latest.json; docs/internals/bench.md explains both.
 // Run it from the repository's root.
 //
 // The environment shortens a run: ROWS (records a topic), RUNS (pairs), ONLY

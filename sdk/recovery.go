@@ -10,7 +10,7 @@ import (
 // RecoveryStore is an OffsetStore that also knows of the lanes besides raw:
 // how far each was delivered live, which pieces of raw are to be replayed into
 // it, and who works on which. Whether a sink offers it is told by
-// Capabilities.KeepsWindows. The rules stand in docs/storage.md, "Windows
+// Capabilities.KeepsWindows. The rules stand in docs/internals/storage.md, "Windows
 // and leases". All calls are safe for concurrent use, also by several hosts.
 //
 // In Record, lanes other than raw need no epoch: what a secondary holds is

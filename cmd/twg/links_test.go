@@ -20,7 +20,7 @@ func TestLinks(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, page := range append(append(pages, more...), "../../README.md") {
+	for _, page := range append(append(pages, more...), "../../README.md", "../../docs/internals/model/README.md") {
 		text, err := os.ReadFile(page)
 		if err != nil {
 			t.Fatal(err)

@@ -2,7 +2,7 @@
 // live. A lane never makes anybody wait: what its buffer has no room for is
 // shed, and recovery rebuilds it from raw. What the sink has answered becomes
 // the lane's coverage in the offset store, and the live floor says below which
-// position nothing is in flight any more (docs/storage.md, "Live floor and raw
+// position nothing is in flight any more (docs/internals/storage.md, "Live floor and raw
 // floor").
 package lane
 

@@ -77,7 +77,7 @@ func (s *sim) profile() simProfile {
 	return pr
 }
 
-// What a world is about: see docs/world.md.
+// What a world is about: see docs/internals/world.md.
 const (
 	rawFirst  = "raw-first"
 	single    = "single"

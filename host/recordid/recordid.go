@@ -4,7 +4,7 @@
 // An id is [16 bits: hash of the stream][48 bits: position][64 bits: digest],
 // big-endian, so that the ids of one stream, compared as bytes, are in the
 // order of its positions. Both hashes are XXH3-64 (seed 0) over canonical
-// bytes; docs/frame.md states them, testdata holds vectors. The layout is
+// bytes; docs/internals/frame.md states them, testdata holds vectors. The layout is
 // frozen.
 package recordid
 

@@ -3,7 +3,7 @@
 // claims one by lease, reads the holes of it back from raw, writes them to the
 // secondary, records what the sink answered, and completes the window with
 // what was really read. The rules, and the loss that each prevents, stand in
-// docs/storage.md and docs/model/recovery.
+// docs/internals/storage.md and docs/internals/model/recovery.
 package recovery
 
 import (

@@ -2,7 +2,7 @@
 //
 // Plugins are gRPC servers that the host starts (hashicorp/go-plugin, protocol
 // version 1); the host dials. The rules that no message can express stand in
-// docs/protocol.md; the layout of `frame` bytes in docs/frame.md.
+// docs/internals/protocol.md; the layout of `frame` bytes in docs/internals/frame.md.
 //
 // Unknown fields are ignored. An unknown arm of a oneof is a protocol error. A
 // message that belongs to a feature is sent only if both sides named the

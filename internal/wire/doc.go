@@ -4,5 +4,5 @@
 // implements those same interfaces over a connection.
 //
 // Both sides always read, whatever else they do; only credit holds anybody
-// back. docs/protocol.md has the rules.
+// back. docs/internals/protocol.md has the rules.
 package wire

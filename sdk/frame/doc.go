@@ -2,7 +2,7 @@
 // sink: columns in one run of bytes, so that reading is slicing and nothing
 // is allocated per record.
 //
-// The layout is frozen; docs/frame.md states it to the byte, for writers in
+// The layout is frozen; docs/internals/frame.md states it to the byte, for writers in
 // other languages. In short: a header of 256 bytes, then the buffers, each at
 // a multiple of 64 from the frame's start, zeros between them.
 //

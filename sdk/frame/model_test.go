@@ -17,7 +17,7 @@ type row struct {
 	Record
 }
 
-// dumbEncode writes a frame straight from docs/frame.md, buffer by buffer,
+// dumbEncode writes a frame straight from docs/internals/frame.md, buffer by buffer,
 // with nothing shared with Builder.
 func dumbEncode(streams []Stream, rows []row) []byte {
 	var bufs [17][]byte

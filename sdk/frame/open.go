@@ -6,7 +6,7 @@ import (
 )
 
 // Open validates b and returns a view of it. It keeps b, which must not
-// change while the view is used. Every rule of docs/frame.md is checked, in
+// change while the view is used. Every rule of docs/internals/frame.md is checked, in
 // one pass over the offsets: what Open accepts can be read without a further
 // check. It allocates for the two dictionaries only, in proportion to their
 // bytes. The address of b may have any alignment.

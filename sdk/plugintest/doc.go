@@ -1,5 +1,5 @@
 // Package plugintest is the acceptance suite that every plugin must pass: a
-// case for each clause of docs/protocol.md that this version has built. It
+// case for each clause of docs/internals/protocol.md that this version has built. It
 // runs a plugin's program as the host runs it, over real gRPC, and kills it.
 //
 //	func TestAcceptance(t *testing.T) {

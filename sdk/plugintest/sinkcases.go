@@ -7,7 +7,7 @@ import (
 )
 
 // sinkCases is the acceptance suite of sinks, in the order of
-// docs/protocol.md.
+// docs/internals/protocol.md.
 var sinkCases = slices.Concat(streamCases, roleCases, recoveryCases, cornerCases)
 
 var streamCases = []testCase[*sinkRig]{

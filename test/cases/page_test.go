@@ -13,11 +13,11 @@ var (
 	testName = regexp.MustCompile(`^Test[A-Za-z0-9]+$`)
 )
 
-// The tests that docs/cases.md names are there: in the folder before the colon,
+// The tests that docs/internals/cases.md names are there: in the folder before the colon,
 // or in that of the test before.
 func TestPageNamesTests(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../../docs/cases.md")
+	page, err := os.ReadFile("../../docs/internals/cases.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,6 +1,6 @@
 // Command faults kills twg's processes at seeded moments, while records flow,
 // and checks that nothing was lost, doubled or committed too early. See
-// docs/faults.md.
+// docs/internals/faults.md.
 package main
 
 import (

@@ -18,7 +18,7 @@ import (
 
 // The model: processes that open the log, acquire, commit, record and read,
 // die at any step of these, and a machine that loses power. Against it stands
-// a reader that knows nothing but the rules of docs/storage.md.
+// a reader that knows nothing but the rules of docs/internals/storage.md.
 
 const modelPositions = 12
 

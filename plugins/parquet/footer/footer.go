@@ -1,6 +1,6 @@
 // Package footer is what a commit of the Parquet log says about itself, in
 // the key-value metadata of its file, and how a reader makes sure that what
-// it reads was written so. The keys and their JSON are frozen: docs/storage.md.
+// it reads was written so. The keys and their JSON are frozen: docs/internals/storage.md.
 package footer
 
 import (

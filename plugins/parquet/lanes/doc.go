@@ -2,7 +2,7 @@
 // their sinks hold and have set aside, their live floors, the windows that are
 // to be replayed, and who works on which. It is a log (package linklog) of its
 // own in the directory _twg beside the raw files; the layout is in
-// docs/storage.md, and the rules are those of sdk/ledger.
+// docs/internals/storage.md, and the rules are those of sdk/ledger.
 //
 // Every change is one commit, made from the state that all commits before it
 // add up to: a link that fails means that another process was first, and the

@@ -3,7 +3,7 @@
 // That is the compare-and-swap on which all that the log says rests. What a
 // commit is, and what the commits add up to, is the business of a Codec.
 //
-// The rules, each with the accident that it prevents, are in docs/storage.md,
+// The rules, each with the accident that it prevents, are in docs/internals/storage.md,
 // and so is the order of the steps. What a reader of this code needs to know
 // and may not see:
 //   - Names are not durable until the directory was fsynced, and a power cut

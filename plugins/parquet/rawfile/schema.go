@@ -11,7 +11,7 @@ import (
 	"github.com/parquet-go/parquet-go/compress/zstd"
 )
 
-// Row is the raw schema, frozen (docs/storage.md). Files are written column
+// Row is the raw schema, frozen (docs/internals/storage.md). Files are written column
 // by column; the struct says what the columns are, and reads them back.
 //
 // The types are plain on purpose: timestamp_ms may be any int64, which a

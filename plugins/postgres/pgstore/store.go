@@ -1,7 +1,7 @@
 // Package pgstore keeps coverage, cursors and epochs of a raw table in tables
 // beside it, so that they change in the transaction of the rows.
 //
-// docs/storage.md has the rules; the tables are in schema.go. Functions take
+// docs/internals/storage.md has the rules; the tables are in schema.go. Functions take
 // the connection to work on; nothing is cached here, because a database can
 // be restored between two connections.
 package pgstore

@@ -12,7 +12,7 @@ import (
 
 var be = binary.BigEndian
 
-// Prefix is what the record ids of a stream begin with (docs/frame.md, "Record
+// Prefix is what the record ids of a stream begin with (docs/internals/frame.md, "Record
 // id"). Other streams may have the same one.
 func Prefix(s sdk.Stream) uint16 {
 	var b []byte

@@ -9,7 +9,7 @@ import (
 	"github.com/twg-io/twg/test/faults/verify"
 )
 
-// claims is what a file's metadata says (docs/storage.md), read here without
+// claims is what a file's metadata says (docs/internals/storage.md), read here without
 // the product's code. Voids have the shape of spans; their reason is not
 // looked at.
 type claims struct {

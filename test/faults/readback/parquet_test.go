@@ -11,7 +11,7 @@ import (
 	"github.com/twg-io/twg/test/faults/verify"
 )
 
-// The file's documented columns (docs/storage.md), spelled here once more.
+// The file's documented columns (docs/internals/storage.md), spelled here once more.
 type rawRow struct {
 	ID          [16]byte    `parquet:"_twg_record_id,uuid"`
 	Cluster     string      `parquet:"cluster"`

@@ -7,7 +7,7 @@ import (
 )
 
 // ID is the record id, computed here a second time from the documented
-// layout (docs/frame.md) and not by the product's code: 16 bits that hash the
+// layout (docs/internals/frame.md) and not by the product's code: 16 bits that hash the
 // stream, 48 bits of position, 64 bits that hash stream, position and value;
 // each part preceded by its length, a null by the largest length there is.
 func (t Topic) ID(r Record) (id [16]byte) {

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Two of the vectors that docs/frame.md publishes.
+// Two of the vectors that docs/internals/frame.md publishes.
 func TestID(t *testing.T) {
 	incarnation, _ := hex.DecodeString("000102030405060708090a0b0c0d0e0f")
 	topic := Topic{"c1", "orders", string(incarnation)}

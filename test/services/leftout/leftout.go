@@ -1,7 +1,7 @@
 // Package leftout says what a run of the tests leaves out. Tests that need a
 // real Apache Kafka or a real PostgreSQL have the build tag "services"; the
 // servers are started by the packages kafka and postgres beside this one. See
-// docs/testing.md.
+// docs/internals/testing.md.
 package leftout
 
 import (
