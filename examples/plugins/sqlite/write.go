@@ -41,6 +41,7 @@ func (s *sink) commit(ctx context.Context, w *sinkkit.Batcher, jobs []*sinkkit.J
 }
 
 func insert(tx *sql.Tx, b *sdk.Batch, rows []sdk.RowRange) error {
+	//nolint:sqlclosecheck // it is closed; the check loses sight of it in a loop over a function
 	stmt, err := tx.Prepare(`insert into records (cluster, topic, incarnation, partition, ` + columns + `)
 		values (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) on conflict (cluster, topic, incarnation, partition, position) do nothing`)
 	if err != nil {

@@ -62,7 +62,8 @@ func next(s string, i int) (int, byte) {
 // single value. It is one long loop to save a call for each value.
 func (sc *scanner) values(s string, i int, closer byte) int {
 	t := sc.Tree
-	for c := byte(0); ; i++ {
+	for ; ; i++ {
+		var c byte
 		at, name := len(t.nodes), ""
 		if closer == '}' {
 			if i, _ = next(s, i); at < len(t.guesses) && i+16 <= len(s) && t.guesses[at].matches(sc.b[i:i+16:i+16]) {

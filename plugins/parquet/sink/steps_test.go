@@ -133,7 +133,8 @@ func TestMergeModel(t *testing.T) {
 		actors, durable, next := []*actor{w.start(), w.start()}, []int64(nil), int64(0)
 		for range 6 {
 			who := rapid.IntRange(0, 1).Draw(r, "who")
-			a, err := actors[who], error(nil)
+			a := actors[who]
+			var err error
 			died := a.at(30-rapid.IntRange(0, 30).Draw(r, "early"), changes, a.process.Kill)
 			switch op := rapid.SampledFrom([]string{"write", "merge", "write", "retry"}).Draw(r, "op"); {
 			case op == "merge":
