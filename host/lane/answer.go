@@ -18,7 +18,7 @@ func (l *Lane) receipt(ses *session, r sdk.Receipt) {
 	defer l.mu.Unlock()
 	p := ses.sent[r.Seq]
 	if p == nil {
-		ses.fail(broke("a receipt for batch %d, which is not open", r.Seq))
+		ses.Fail(broke("a receipt for batch %d, which is not open", r.Seq))
 		return
 	}
 	spans := make([]int, len(r.Outcomes))
@@ -26,7 +26,7 @@ func (l *Lane) receipt(ses *session, r sdk.Receipt) {
 	for k, o := range r.Outcomes {
 		i := p.find(&o)
 		if i < 0 || !asked[i] {
-			ses.fail(broke("a receipt for [%d,%d) of %s in batch %d, which is not open there", o.From, o.Next, o.Stream, r.Seq))
+			ses.Fail(broke("a receipt for [%d,%d) of %s in batch %d, which is not open there", o.From, o.Next, o.Stream, r.Seq))
 			return
 		}
 		spans[k], asked[i] = i, false
@@ -123,7 +123,7 @@ func (l *Lane) again(p *piece) {
 		return
 	}
 	l.later[p] = struct{}{}
-	time.AfterFunc(backoff(p.attempts), func() {
+	time.AfterFunc(backoff.Delay(p.attempts), func() {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		if l.closed {

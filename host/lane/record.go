@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/twg-io/twg/host/internal/sinksession"
 	"github.com/twg-io/twg/internal/faultpoint"
 	"github.com/twg-io/twg/internal/grace"
 	"github.com/twg-io/twg/sdk"
@@ -28,7 +29,7 @@ func (l *Lane) record(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		}
-		if !pause(ctx, max(recordEvery, min(backoff(fails), 10*time.Second))) {
+		if !sinksession.Pause(ctx, max(recordEvery, min(backoff.Delay(fails), 10*time.Second))) {
 			return
 		}
 		if err := l.Settle(ctx); err != nil {

@@ -2,14 +2,13 @@ package lane
 
 import (
 	"context"
-	"crypto/rand"
-	"encoding/binary"
 	"errors"
 	"maps"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/twg-io/twg/host/internal/sinksession"
 	"github.com/twg-io/twg/internal/faultpoint"
 	"github.com/twg-io/twg/internal/grace"
 	"github.com/twg-io/twg/sdk"
@@ -18,7 +17,7 @@ import (
 
 // session is one life of the sink's stream.
 type session struct {
-	id   uint64
+	*sinksession.Session
 	sent map[uint64]*piece // by seq
 	seq  uint64
 	// single: nothing is sent beside the newest batch.
@@ -30,29 +29,9 @@ type session struct {
 	oldest  time.Time
 	written written // of a sink with DurableFlush
 	took    bool    // the sink has something of it for good
-
-	once   sync.Once
-	failed chan struct{}
-	err    error
 }
 
-// fail ends the session. Any goroutine; the first call counts.
-func (s *session) fail(err error) {
-	s.once.Do(func() {
-		s.err = err
-		close(s.failed)
-	})
-}
-
-const (
-	closeTimeout = 5 * time.Second
-	healthyAfter = 30 * time.Second
-)
-
-// backoff is the pause after n failures in a row: 100 ms doubling to 30 s.
-func backoff(n int) time.Duration {
-	return min(100*time.Millisecond<<min(max(n-1, 0), 10), 30*time.Second)
-}
+var backoff = sinksession.Backoff{Max: 30 * time.Second}
 
 // Run delivers until ctx ends. Call it once.
 func (l *Lane) Run(ctx context.Context) {
@@ -63,29 +42,12 @@ func (l *Lane) Run(ctx context.Context) {
 	if l.cfg.Follows {
 		return
 	}
-	var first [8]byte
-	rand.Read(first[:]) // never fails
-	id := binary.BigEndian.Uint64(first[:]) >> 2
-	for fails := 0; ctx.Err() == nil; {
-		id++
-		began := time.Now()
-		err := l.live(ctx, id)
-		if ctx.Err() != nil {
-			return
-		}
-		if time.Since(began) > healthyAfter {
-			fails = 0
-		}
-		fails++
-		l.retryIn(backoff(fails), err)
-		if !pause(ctx, backoff(fails)) {
-			return
-		}
-	}
+	loop := sinksession.Loop{Backoff: backoff, OnRetry: l.retryIn}
+	loop.KeepOpen(ctx, func(id uint64) error { return l.live(ctx, id) })
 }
 
 // retryIn announces the next session. A kill is logged by the plugin's supervisor.
-func (l *Lane) retryIn(d time.Duration, err error) {
+func (l *Lane) retryIn(err error, d time.Duration) {
 	l.mu.Lock()
 	l.stat.Retry = time.Now().Add(d)
 	l.mu.Unlock()
@@ -114,23 +76,12 @@ func (l *Lane) discard() {
 	l.queue = nil
 }
 
-func pause(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
-}
-
 // live opens a session and serves it until it fails or ctx ends.
 func (l *Lane) live(ctx context.Context, id uint64) error {
-	ses := &session{id: id, sent: map[uint64]*piece{}, failed: make(chan struct{})}
+	ses := &session{Session: sinksession.New(nil), sent: map[uint64]*piece{}}
 	w, err := l.cfg.Sink.Open(ctx, sdk.Session{
 		ID: id, Role: sdk.RoleSecondary, Pipeline: l.cfg.Pipeline, Owner: l.cfg.Owner, Limits: l.cfg.Limits,
-		Report: func(r sdk.Receipt) { l.receipt(ses, r) }, Fail: ses.fail,
+		Report: func(r sdk.Receipt) { l.receipt(ses, r) }, Fail: ses.Fail,
 		Flushed: func(seq uint64) { l.flushed(ses, seq) },
 	})
 	if err != nil {
@@ -141,20 +92,10 @@ func (l *Lane) live(ctx context.Context, id uint64) error {
 	l.ses = ses
 	l.settled()
 	l.mu.Unlock()
-	life, cancel := context.WithCancel(ctx)
-	var wg sync.WaitGroup
-	wg.Go(func() { l.write(life, ses, w) })
-	wg.Go(func() { l.flush(life, ses, w) })
-	wg.Go(func() { l.check(life) })
-	select {
-	case <-ses.failed:
-		err = ses.err
-	case <-ctx.Done():
-		err = ctx.Err()
-	}
-	l.closeWriter(ctx, w)
-	cancel()
-	wg.Wait()
+	err = ses.Serve(ctx, func(error) { l.closeWriter(ctx, w) },
+		func(ctx context.Context) { l.write(ctx, ses, w) },
+		func(ctx context.Context) { l.flush(ctx, ses, w) },
+		l.check)
 	l.ended(ses, err)
 	return err
 }
@@ -176,10 +117,10 @@ func (l *Lane) check(ctx context.Context) {
 			fails = 0
 		case ctx.Err() == nil:
 			fails++
-			wait = backoff(fails)
+			wait = backoff.Delay(fails)
 			l.log.Warn("the secondary was not asked what it holds; trying again", "error", err, "in", wait)
 		}
-		if !pause(ctx, wait) {
+		if !sinksession.Pause(ctx, wait) {
 			return
 		}
 	}
@@ -187,12 +128,8 @@ func (l *Lane) check(ctx context.Context) {
 
 // closeWriter ends a session in good order if the lane ends, else aborts it.
 func (l *Lane) closeWriter(ctx context.Context, w sdk.Writer) {
-	closing, cancel := context.WithTimeout(grace.Detach(ctx), closeTimeout)
-	defer cancel()
-	if ctx.Err() == nil {
-		cancel() // abort
-	}
-	if err := w.Close(closing); err != nil {
+	abort := ctx.Err() == nil
+	if err := sinksession.Close(grace.Detach(ctx), w, abort); err != nil {
 		l.log.Debug("closing a secondary", "error", err)
 	}
 }
@@ -239,33 +176,10 @@ func (l *Lane) dropQueued() {
 }
 
 func (l *Lane) write(ctx context.Context, ses *session, w sdk.Writer) {
-	for {
-		b := l.next(ctx, ses)
-		if b == nil {
-			return
-		}
+	ses.WriteAll(ctx, l.wakeWriter, func() *sdk.Batch { return l.pop(ses) }, func(b *sdk.Batch) error {
 		faultpoint.Hit("secondary-write")
-		if err := w.Write(ctx, b); err != nil {
-			ses.fail(err)
-			return
-		}
-	}
-}
-
-// next waits for a batch to send. nil: the session is over.
-func (l *Lane) next(ctx context.Context, ses *session) *sdk.Batch {
-	for {
-		if b := l.pop(ses); b != nil {
-			return b
-		}
-		select {
-		case <-l.wakeWriter:
-		case <-ses.failed:
-			return nil
-		case <-ctx.Done():
-			return nil
-		}
-	}
+		return w.Write(ctx, b)
+	})
 }
 
 // pop makes a batch of what is open of the first piece.
@@ -329,7 +243,7 @@ func (l *Lane) flush(ctx context.Context, ses *session, w sdk.Writer) {
 		select {
 		case <-l.wakeFlusher:
 		case <-tick.C:
-		case <-ses.failed:
+		case <-ses.Failed():
 			return
 		case <-ctx.Done():
 			return
@@ -339,7 +253,7 @@ func (l *Lane) flush(ctx context.Context, ses *session, w sdk.Writer) {
 			continue
 		}
 		if err := f.Flush(ctx, seq); err != nil {
-			ses.fail(err)
+			ses.Fail(err)
 			return
 		}
 	}

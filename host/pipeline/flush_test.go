@@ -17,7 +17,7 @@ func TestWhatTheSinkHasGot(t *testing.T) {
 	}
 	pop := func(want int) {
 		t.Helper()
-		s.pop(t.Context())
+		s.pop()
 		if told != want {
 			t.Errorf("after batch %d the loop was told %d times, want %d", s.taken(), told, want)
 		}

@@ -9,14 +9,13 @@ package pipeline
 
 import (
 	"context"
-	"crypto/rand"
-	"encoding/binary"
 	"log/slog"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/twg-io/twg/host/ackgate"
+	"github.com/twg-io/twg/host/internal/sinksession"
 	"github.com/twg-io/twg/host/lane"
 	"github.com/twg-io/twg/host/recovery"
 	"github.com/twg-io/twg/host/typed"
@@ -160,7 +159,7 @@ func New(cfg Config) *Pipeline {
 	p := &Pipeline{
 		cfg: cfg, log: cfg.Logger.With("pipeline", cfg.Name), box: newMailbox(), done: make(chan struct{}),
 		stopSink: make(chan struct{}), stopRecovery: make(chan struct{}), sinkDone: make(chan struct{}), starting: make(chan struct{}, 1), committing: make(chan struct{}, 1),
-		gate: ackgate.New(), streams: map[sdk.Stream]*stream{}, byKey: map[sdk.Stream]*stream{}, byRun: map[uint64]*stream{}, lastRun: randomID(),
+		gate: ackgate.New(), streams: map[sdk.Stream]*stream{}, byKey: map[sdk.Stream]*stream{}, byRun: map[uint64]*stream{}, lastRun: sinksession.RandomID(),
 		acquired: map[sdk.Stream]sdk.Epoch{},
 	}
 	p.flow = newControl(&p.cfg)
@@ -181,14 +180,6 @@ func orDefault[T comparable](v, def T) T {
 		return def
 	}
 	return v
-}
-
-// randomID begins a sequence of numbers that are never used again: runs and
-// sessions are counted up from a random place in the lower half of the range.
-func randomID() uint64 {
-	var b [8]byte
-	rand.Read(b[:]) // never fails
-	return binary.BigEndian.Uint64(b[:]) >> 2
 }
 
 // Run runs the pipeline until ctx ends (a graceful stop), until it has caught

@@ -86,15 +86,15 @@ func (p *Pipeline) receipt(ses *session, r sdk.Receipt) {
 	faultpoint.Hit("receipt")
 	it, err := p.out.answer(r, &p.stat.Observed.Latency)
 	if err != nil {
-		ses.fail(err)
+		ses.Fail(err)
 		return
 	}
 	if slices.ContainsFunc(r.Outcomes, func(o sdk.Outcome) bool { return o.Kind == sdk.Written }) {
-		ses.fail(protocolErrorOf("sink", "batch %d is answered as written; the sink that gates is durable", r.Seq))
+		ses.Fail(protocolErrorOf("sink", "batch %d is answered as written; the sink that gates is durable", r.Seq))
 		return
 	}
 	if err := p.gate.Complete(it.id, r.Outcomes); err != nil {
-		ses.fail(protocolErrorOf("sink", "%w", err))
+		ses.Fail(protocolErrorOf("sink", "%w", err))
 		return
 	}
 	p.answered(r.Outcomes)

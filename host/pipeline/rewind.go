@@ -29,7 +29,7 @@ func (p *Pipeline) rewind(it *item) {
 	time.AfterFunc(backoff(it.attempts), func() { p.box.post(func() {}) }) // look again then
 	o.flush(o.lastSeq)
 	if it.attempts%rewindsPerSession == 0 && p.flow.failing != nil {
-		o.ses.fail(errors.Join(errNoProgress, p.flow.failing))
+		o.ses.Fail(errors.Join(errNoProgress, p.flow.failing))
 	}
 }
 

@@ -2,10 +2,10 @@ package pipeline
 
 import (
 	"context"
-	"errors"
 	"sync"
 	"time"
 
+	"github.com/twg-io/twg/host/internal/sinksession"
 	"github.com/twg-io/twg/internal/faultpoint"
 	"github.com/twg-io/twg/sdk"
 )
@@ -13,6 +13,7 @@ import (
 // session is one sink session: a queue that the loop fills (what is in it has
 // been admitted, so the budget bounds it) and one goroutine that writes it.
 type session struct {
+	*sinksession.Session
 	id uint64
 
 	mu      sync.Mutex
@@ -26,17 +27,12 @@ type session struct {
 	flushTo uint64
 	wake    chan struct{} // for the writer
 	wakeFl  chan struct{} // for the flusher
-
-	once   sync.Once
-	failed chan struct{}
-	err    error // set before failed is closed
-	stop   <-chan struct{}
 }
 
 // newSession returns a session that nothing serves yet. tell wakes the loop.
 func newSession(id uint64, stop <-chan struct{}, charge func(*sdk.Batch) int64, tell func()) *session {
 	return &session{id: id, charge: charge, tell: tell, wake: make(chan struct{}, 1), wakeFl: make(chan struct{}, 1),
-		failed: make(chan struct{}), stop: stop}
+		Session: sinksession.New(stop)}
 }
 
 func (s *session) push(b *sdk.Batch) {
@@ -91,52 +87,20 @@ func signal(c chan struct{}) {
 	}
 }
 
-// fail ends the session. Any goroutine; the first call counts.
-func (s *session) fail(err error) {
-	s.once.Do(func() {
-		s.err = err
-		close(s.failed)
-	})
-}
-
-var errStopped = errors.New("stopped")
+var errStopped = sinksession.ErrStopped
 
 // runSink keeps a sink session open until ctx ends or the pipeline stops.
 // Closing it is given up when end does.
 func (p *Pipeline) runSink(ctx, end context.Context) {
-	id := randomID()
-	for fails := 0; ctx.Err() == nil; {
-		id++
-		ses := newSession(id, p.stopSink, p.charge, func() { p.box.post(func() {}) })
-		began := time.Now()
-		err := p.liveSession(ctx, end, ses)
-		if errors.Is(err, errStopped) || ctx.Err() != nil {
-			return
-		}
-		if time.Since(began) > healthyAfter {
-			fails = 0
-		}
-		fails++
-		retry := time.Now().Add(backoff(fails))
+	var current *session
+	loop := sinksession.Loop{Backoff: sinksession.Backoff{Max: longestPause}, Stop: p.stopSink, OnRetry: func(err error, delay time.Duration) {
+		ses, retry := current, time.Now().Add(delay)
 		p.box.post(func() { p.at.sinkRetry = retry; p.sessionDown(ses, err) })
-		if !p.pauseOrStop(ctx, backoff(fails)) {
-			return
-		}
-	}
-}
-
-// pauseOrStop waits; false: the pipeline ends.
-func (p *Pipeline) pauseOrStop(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-p.stopSink:
-		return false
-	case <-ctx.Done():
-		return false
-	}
+	}}
+	loop.KeepOpen(ctx, func(id uint64) error {
+		current = newSession(id, p.stopSink, p.charge, func() { p.box.post(func() {}) })
+		return p.liveSession(ctx, end, current)
+	})
 }
 
 // liveSession opens a session and serves it until it fails or is stopped.
@@ -145,7 +109,7 @@ func (p *Pipeline) liveSession(ctx, end context.Context, ses *session) error {
 		ID: ses.id, Role: sdk.RoleGating, Pipeline: p.cfg.Name, Owner: p.cfg.Owner, Limits: p.cfg.Limits, Granularity: p.sinkGranularity(),
 		Report:  func(r sdk.Receipt) { p.box.post(func() { p.receipt(ses, r) }) },
 		Flushed: func(uint64) {}, // a sink that gates is durable
-		Fail:    ses.fail,
+		Fail:    ses.Fail,
 	})
 	if err != nil {
 		return err
@@ -155,96 +119,53 @@ func (p *Pipeline) liveSession(ctx, end context.Context, ses *session) error {
 		return err
 	}
 	p.box.post(func() { p.sessionUp(ses) })
-	life, cancel := context.WithCancel(ctx)
-	var wg sync.WaitGroup
-	wg.Go(func() { ses.write(life, w) })
-	wg.Go(func() { ses.flusher(life, w) })
-	select {
-	case <-ses.failed:
-		err = ses.err
-	case <-ses.stop:
-		err = errStopped
-	case <-ctx.Done():
-		err = ctx.Err()
-	}
-	p.closeWriter(end, w, err)
-	cancel()
-	wg.Wait()
-	return err
+	return ses.Serve(ctx, func(cause error) { p.closeWriter(end, w, cause) },
+		func(ctx context.Context) { ses.write(ctx, w) },
+		func(ctx context.Context) { ses.flusher(ctx, w) })
 }
 
 // closeWriter ends a session in good order if it was stopped, else aborts it.
 func (p *Pipeline) closeWriter(end context.Context, w sdk.Writer, why error) {
-	closing, cancel := context.WithTimeout(end, closeTimeout)
-	defer cancel()
-	if why != errStopped {
-		cancel() // abort
-	}
-	if err := w.Close(closing); err != nil && why == errStopped {
+	if err := sinksession.Close(end, w, why != errStopped); err != nil && why == errStopped {
 		p.log.Warn("closing the sink", "error", err)
 	}
 }
 
 // write sends what the loop queues, in order.
 func (s *session) write(ctx context.Context, w sdk.Writer) {
-	for {
-		b := s.pop(ctx)
-		if b == nil {
-			return
-		}
+	s.WriteAll(ctx, s.wake, s.pop, func(b *sdk.Batch) error {
 		faultpoint.Hit("write")
-		if err := w.Write(ctx, b); err != nil {
-			s.fail(err)
-			return
-		}
-	}
+		return w.Write(ctx, b)
+	})
 }
 
-func (s *session) pop(ctx context.Context) *sdk.Batch {
-	for {
-		s.mu.Lock()
-		if len(s.queue) > 0 {
-			b := s.queue[0]
-			s.queue[0] = nil
-			s.queue = s.queue[1:]
-			s.queued -= s.charge(b)
-			s.took, s.tookAt = b.Seq, time.Now()
-			tell := s.queued < s.below
-			if tell {
-				s.below = 0
-			}
-			s.mu.Unlock()
-			if tell {
-				s.tell()
-			}
-			return b
-		}
+// pop takes the next batch off the queue, or returns nil.
+func (s *session) pop() *sdk.Batch {
+	s.mu.Lock()
+	if len(s.queue) == 0 {
 		s.mu.Unlock()
-		select {
-		case <-s.wake:
-		case <-s.failed:
-			return nil
-		case <-s.stop:
-			return nil
-		case <-ctx.Done():
-			return nil
-		}
+		return nil
 	}
+	b := s.queue[0]
+	s.queue[0] = nil
+	s.queue = s.queue[1:]
+	s.queued -= s.charge(b)
+	s.took, s.tookAt = b.Seq, time.Now()
+	tell := s.queued < s.below
+	if tell {
+		s.below = 0
+	}
+	s.mu.Unlock()
+	if tell {
+		s.tell()
+	}
+	return b
 }
 
 // flusher passes Flush on, beside a Write that may be blocked.
 func (s *session) flusher(ctx context.Context, w sdk.Writer) {
 	f, ok := w.(sdk.Flusher)
-	for {
-		select {
-		case <-s.wakeFl:
-		case <-s.failed:
-			return
-		case <-s.stop:
-			return
-		case <-ctx.Done():
-			return
-		}
+	for s.Wait(ctx, s.wakeFl) {
 		s.mu.Lock()
 		seq := s.flushTo
 		s.mu.Unlock()
@@ -252,7 +173,7 @@ func (s *session) flusher(ctx context.Context, w sdk.Writer) {
 			continue // each batch is answered by itself
 		}
 		if err := f.Flush(ctx, seq); err != nil {
-			s.fail(err)
+			s.Fail(err)
 			return
 		}
 	}

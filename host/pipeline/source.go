@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/twg-io/twg/host/internal/sinksession"
 	"github.com/twg-io/twg/host/recordid"
 	"github.com/twg-io/twg/sdk"
 )
@@ -86,8 +87,8 @@ func (p *Pipeline) liveSource(ctx, end context.Context, src *source) error {
 }
 
 const (
-	closeTimeout = 5 * time.Second
-	healthyAfter = 30 * time.Second
+	closeTimeout = sinksession.CloseTimeout
+	healthyAfter = sinksession.HealthyAfter
 )
 
 // isOpen reports whether reader may be used.
@@ -155,19 +156,10 @@ func logged(err error) bool { return errors.As(err, new(interface{ Logged() })) 
 
 // backoff is the pause after n failures in a row: 100 ms doubling to longestPause.
 func backoff(n int) time.Duration {
-	return min(100*time.Millisecond<<min(max(n-1, 0), 10), longestPause)
+	return sinksession.Backoff{Max: longestPause}.Delay(n)
 }
 
 const longestPause = 10 * time.Second
 
-// pause waits; false: ctx ended.
-func pause(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
-}
+// pause waits for d. It returns false if ctx ends first.
+func pause(ctx context.Context, d time.Duration) bool { return sinksession.Pause(ctx, d) }

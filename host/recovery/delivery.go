@@ -8,6 +8,7 @@ import (
 	"sort"
 	"time"
 
+	"github.com/twg-io/twg/host/internal/sinksession"
 	"github.com/twg-io/twg/internal/faultpoint"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
@@ -259,7 +260,7 @@ func (d *delivery) settle(ctx context.Context) (left int, err error) {
 		if len(again) == 0 || attempt >= d.r.cfg.Attempts || d.r.blocked(d.w.Stream) {
 			return len(again), nil
 		}
-		if !pause(ctx, backoff(attempt)) {
+		if !sinksession.Pause(ctx, backoff.Delay(attempt)) {
 			return 0, context.Cause(ctx)
 		}
 		for _, b := range again {

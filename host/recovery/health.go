@@ -3,6 +3,8 @@ package recovery
 import (
 	"context"
 	"time"
+
+	"github.com/twg-io/twg/host/internal/sinksession"
 )
 
 // health is what a worker knows of its secondary.
@@ -48,7 +50,7 @@ func (r *Worker) watchOthers(ctx context.Context) {
 	}
 	before := r.held(ctx)
 	for end := time.Now().Add(othersTime); before >= 0 && time.Now().Before(end) && !r.stopping(); {
-		if !pause(ctx, time.Second) {
+		if !sinksession.Pause(ctx, time.Second) {
 			return
 		}
 		if r.held(ctx) > before {

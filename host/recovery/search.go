@@ -7,6 +7,7 @@ import (
 	"maps"
 	"time"
 
+	"github.com/twg-io/twg/host/internal/sinksession"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
 )
@@ -115,7 +116,7 @@ func (r *Worker) goOn(ctx context.Context, f *search, todo []coverage.Interval, 
 	case time.Now().After(deadline): // not errOutOfTime: the window would be claimed again at once
 		return errLate
 	}
-	if !pause(ctx, backoff(min(r.health.ended, 4))) { // the pause before a process is started again grows by itself
+	if !sinksession.Pause(ctx, backoff.Delay(min(r.health.ended, 4))) { // the pause before a process is started again grows by itself
 		return context.Cause(ctx)
 	}
 	return nil

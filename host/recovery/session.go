@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-	"time"
 
+	"github.com/twg-io/twg/host/internal/sinksession"
 	"github.com/twg-io/twg/internal/grace"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
@@ -121,7 +121,7 @@ func (s *session) over(err error) {
 // whyOver says why the sink's side has ended the session. A Write may have failed of it
 // before that is known.
 func (s *session) whyOver(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, closeTimeout)
+	ctx, cancel := context.WithTimeout(ctx, sinksession.CloseTimeout)
 	defer cancel()
 	for {
 		s.mu.Lock()
@@ -321,13 +321,7 @@ func (s *session) take() (held, aside coverage.Set) {
 
 // close ends the session; what is unanswered is aborted.
 func (s *session) close(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(grace.Detach(ctx), closeTimeout)
-	defer cancel()
-	if s.unanswered() > 0 {
-		cancel()
-	}
+	abort := s.unanswered() > 0
 	s.end()
-	_ = s.w.Close(ctx) // what it had to say was in its receipts
+	_ = sinksession.Close(grace.Detach(ctx), s.w, abort) // what it had to say was in its receipts
 }
-
-const closeTimeout = 5 * time.Second

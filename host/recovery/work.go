@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/twg-io/twg/host/internal/sinksession"
 	"github.com/twg-io/twg/internal/faultpoint"
 	"github.com/twg-io/twg/internal/grace"
 	"github.com/twg-io/twg/sdk"
@@ -64,7 +65,7 @@ func (r *Worker) blocked(s sdk.Stream) bool { return r.cfg.Blocked != nil && r.c
 // renew keeps the lease until ctx ends, and ends the work once it is lost.
 func (r *Worker) renew(ctx context.Context, w *sdk.RecoveryWindow, lost context.CancelCauseFunc) {
 	last := time.Now()
-	for pause(ctx, r.cfg.LeaseTTL/3) {
+	for sinksession.Pause(ctx, r.cfg.LeaseTTL/3) {
 		_, err := r.cfg.Store.RenewWindow(ctx, w.ID, w.Fence, r.cfg.LeaseTTL)
 		switch {
 		case err == nil:
@@ -122,7 +123,7 @@ func (r *Worker) carryOut(ctx context.Context, d *delivery, todo []coverage.Inte
 	r.learn(w.Stream, positions(d.read.Held()), d.rows)
 	limit := recordTime
 	if ctx.Err() != nil { // it is to end
-		limit = closeTimeout
+		limit = sinksession.CloseTimeout
 	}
 	recording, cancel := context.WithTimeout(grace.Detach(ctx), limit)
 	defer cancel()
@@ -221,7 +222,7 @@ func (r *Worker) yield(ctx context.Context, rows int) {
 		return
 	}
 	for began := time.Now(); time.Since(began) < r.cfg.Yield(rows) && !r.stopping(); {
-		if !pause(ctx, yieldStep) {
+		if !sinksession.Pause(ctx, yieldStep) {
 			return
 		}
 	}

@@ -3,8 +3,6 @@ package recovery
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -13,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/twg-io/twg/host/internal/sinksession"
 	"github.com/twg-io/twg/internal/faultpoint"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
@@ -99,10 +98,8 @@ func New(cfg Config) *Worker {
 	if cfg.InOrder != nil { // this is the sink's live path
 		cfg.Interval, cfg.Yield = min(cfg.Interval, followEvery), nil
 	}
-	var b [16]byte
-	rand.Read(b[:]) // never fails
 	return &Worker{cfg: cfg, log: cfg.Logger.With("sink", cfg.Lane), watched: map[uint64]watched{}, claimed: map[uint64]uint64{}, lost: map[sdk.Stream]*coverage.Set{}, again: map[sdk.Stream]*coverage.Set{}, spread: map[sdk.Stream]float64{}, searches: map[uint64]*search{}, health: health{ended: 1},
-		lastSession: binary.BigEndian.Uint64(b[:8]) >> 2, run: binary.BigEndian.Uint64(b[8:]) >> 2}
+		lastSession: sinksession.RandomID(), run: sinksession.RandomID()}
 }
 
 // Backlog returns what was left when it was last looked at.
@@ -112,41 +109,35 @@ func (r *Worker) Backlog() Backlog {
 	return r.backlog
 }
 
-// Run plans and works until ctx ends.
+// Run plans and rebuilds windows until ctx ends or the worker is stopped.
 func (r *Worker) Run(ctx context.Context) {
 	defer r.Leave(ctx)
-	for fails := 0; ctx.Err() == nil && !r.stopping(); {
-		worked, err := r.Once(ctx, nil, Options{WindowRows: r.cfg.WindowRows})
-		r.mu.Lock()
-		if err != nil || worked > 0 || r.backlog.Positions == 0 { // else what failed only waits for its lease
-			r.backlog.Err = err
-		}
-		r.mu.Unlock()
-		wait := r.cfg.Interval
-		switch {
-		case ctx.Err() != nil:
-			return
-		case err != nil:
-			if worked > 0 {
-				fails = 0
-			}
-			fails++
-			wait = backoff(fails)
-			r.waitFor("trying again after: "+err.Error(), time.Now().Add(wait))
-			r.log.Warn("recovery failed; trying again", "error", err, "in", wait)
-		case worked > 0:
-			fails = 0
-			continue
-		default:
-			fails = 0
-			if r.cfg.InOrder == nil || r.ses != nil && r.ses.dead() {
-				r.Close(ctx) // an idle session would hold back a sink's file
-			}
-		}
-		if !r.rest(ctx, wait) {
-			return
-		}
+	loop := sinksession.Loop{Backoff: backoff, Stop: r.cfg.Stop, OnRetry: r.announceRetry}
+	loop.Run(ctx, func() sinksession.Round { return r.round(ctx) })
+}
+
+func (r *Worker) round(ctx context.Context) sinksession.Round {
+	if r.stopping() {
+		return sinksession.Round{Err: sinksession.ErrStopped}
 	}
+	worked, err := r.Once(ctx, nil, Options{WindowRows: r.cfg.WindowRows})
+	r.mu.Lock()
+	if err != nil || worked > 0 || r.backlog.Positions == 0 { // otherwise the failed window is just waiting for its lease
+		r.backlog.Err = err
+	}
+	r.mu.Unlock()
+	if err != nil || worked > 0 {
+		return sinksession.Round{OK: err == nil, Err: err, Progress: worked > 0}
+	}
+	if r.cfg.InOrder == nil || r.ses != nil && r.ses.dead() {
+		r.Close(ctx) // an idle session would hold back a sink's file
+	}
+	return sinksession.Round{OK: true, Idle: r.cfg.Interval}
+}
+
+func (r *Worker) announceRetry(err error, delay time.Duration) {
+	r.waitFor("trying again after: "+err.Error(), time.Now().Add(delay))
+	r.log.Warn("recovery failed; trying again", "error", err, "in", delay)
 }
 
 func (r *Worker) stopping() bool {
@@ -156,19 +147,6 @@ func (r *Worker) stopping() bool {
 	default:
 		return false
 	}
-}
-
-// rest waits; false: the worker ends.
-func (r *Worker) rest(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-r.cfg.Stop:
-	case <-ctx.Done():
-	}
-	return false
 }
 
 // All works until nothing is missing and no window is open, and returns how
@@ -189,8 +167,8 @@ func (r *Worker) All(ctx context.Context) (windows int, err error) {
 		switch {
 		case err != nil && fails < 2 && ctx.Err() == nil && !r.stopping() && sdk.KindOf(err) == sdk.KindRetryable:
 			fails++
-			r.log.Warn("recovery failed; trying again", "error", err, "in", backoff(fails))
-			if !r.rest(ctx, backoff(fails)) {
+			r.log.Warn("recovery failed; trying again", "error", err, "in", backoff.Delay(fails))
+			if !sinksession.PauseOrStop(ctx, r.cfg.Stop, backoff.Delay(fails)) {
 				return windows, err
 			}
 			continue
@@ -203,7 +181,7 @@ func (r *Worker) All(ctx context.Context) (windows int, err error) {
 		case time.Since(began) > 3*r.cfg.LeaseTTL:
 			return windows, fmt.Errorf("%d positions of lane %s are still missing", b.Positions, r.cfg.Lane)
 		}
-		if n == 0 && !r.rest(ctx, min(r.cfg.Interval, r.cfg.LeaseTTL/3)) {
+		if n == 0 && !sinksession.PauseOrStop(ctx, r.cfg.Stop, min(r.cfg.Interval, r.cfg.LeaseTTL/3)) {
 			return windows, ctx.Err()
 		}
 	}
@@ -457,18 +435,4 @@ func (r *Worker) Close(ctx context.Context) {
 	}
 }
 
-// backoff is the pause after n failures in a row: 100 ms doubling to 30 s.
-func backoff(n int) time.Duration {
-	return min(100*time.Millisecond<<min(max(n-1, 0), 10), 30*time.Second)
-}
-
-func pause(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return true
-	case <-ctx.Done():
-		return false
-	}
-}
+var backoff = sinksession.Backoff{Max: 30 * time.Second}

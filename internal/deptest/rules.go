@@ -79,7 +79,7 @@ var rules = []rule{
 		"leaves under host do not know each other; host/pipeline composes them",
 		func(pkg string) bool { return below("host")(pkg) && !below("host/pipeline")(pkg) },
 		func(pkg, imp string) bool {
-			return strings.HasPrefix(imp, "./") && !below("./sdk", "./internal/faultpoint", "./internal/grace", "./internal/wire", "./host/contract/spec", "./"+top(pkg, 2))(imp)
+			return strings.HasPrefix(imp, "./") && !below("./sdk", "./internal/faultpoint", "./internal/grace", "./internal/wire", "./host/internal/sinksession", "./host/contract/spec", "./"+top(pkg, 2))(imp)
 		},
 	},
 	{
