@@ -1,7 +1,7 @@
 // Package offsetstore holds the rules about positions that two places know:
 // the source's own server and the gating sink's store. The semantics are the
 // host's, the storage is the sink's. The rules and the loss that each prevents
-// stand in docs/internals/storage.md.
+// stand in docs/internals/design.md.
 package offsetstore
 
 import (
