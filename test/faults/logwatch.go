@@ -2,7 +2,9 @@ package main
 
 import (
 	"fmt"
+	"os"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/twg-io/twg/plugins/zerobus/zerobustest"
@@ -13,21 +15,22 @@ import (
 // the buffers of a connection whose client has died.
 const inFlightFor = 3 * time.Second
 
-// logWatch is the watcher's place in the log of the fake Zerobus server, whose
-// entries count as files. That sink may repeat what is in flight, and nothing else.
+// logWatch is the watcher's place in the log of the fake Zerobus server. The log's size
+// stands for the number of files. That sink may repeat only what is in flight.
 type logWatch struct {
-	offset int64
-	late   verify.Findings
+	reading sync.Mutex // not the watcher's, which a commit waits for
+	offset  int64
+	late    verify.Findings
 }
 
-func readDelta(dir string, from int64, each func([]verify.Row)) (int64, error) {
+func readDelta(dir string, from int64, each func(end int, rows []verify.Row)) (int64, error) {
 	return zerobustest.ReadLog(dir, deltaTable, from, func(e zerobustest.Entry) error {
 		stored, err := e.Rows()
 		var rows []verify.Row
 		for _, row := range stored {
 			rows = append(rows, deltaRow(row.Raw()))
 		}
-		each(rows)
+		each(int(e.End), rows)
 		return err
 	})
 }
@@ -40,24 +43,30 @@ func deltaRow(r zerobustest.RawRow) verify.Row {
 	return verify.Row{Record: record, Cluster: r.Cluster, Topic: r.Topic, Incarnation: r.Incarnation, ID: r.ID}
 }
 
-// readNewEntries returns how many entries there are.
-func (w *watcher) readNewEntries() int {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	var err error
-	if w.log.offset, err = readDelta(w.dir, w.log.offset, w.noteEntry); err != nil {
-		w.incomplete.Add("%v", err)
+func logSize(dir string) int {
+	info, err := os.Stat(zerobustest.LogPath(dir, deltaTable))
+	if err != nil {
+		return 0
 	}
-	return w.next
+	return int(info.Size())
 }
 
-func (w *watcher) noteEntry(rows []verify.Row) {
-	w.next++
+// readNewEntries leaves errors to readLog, which meets them again.
+func (w *watcher) readNewEntries() {
+	w.log.reading.Lock()
+	defer w.log.reading.Unlock()
+	w.log.offset, _ = readDelta(w.dir, w.log.offset, w.noteEntry)
+}
+
+func (w *watcher) noteEntry(end int, rows []verify.Row) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.next = end
 	for _, row := range rows {
 		if _, again := w.seen[row.Place]; !again {
 			w.seen[row.Place] = w.next
 		} else if w.committedLongAgo(row.Place) {
-			w.log.late.Add("%s came again in message %d, long after it was committed", row.Place, w.next)
+			w.log.late.Add("%s came again before byte %d, long after it was committed", row.Place, w.next)
 		}
 	}
 }
@@ -71,7 +80,7 @@ func (w *watcher) committedLongAgo(p verify.Place) bool {
 
 // readLog compares every row, and counts as duplicated only what was not in flight.
 func (r *run) readLog(v *verdict) {
-	if _, err := readDelta(r.files, 0, func(rows []verify.Row) { v.rows.Add(deltaTable, rows) }); err != nil {
+	if _, err := readDelta(r.files, 0, func(_ int, rows []verify.Row) { v.rows.Add(deltaTable, rows) }); err != nil {
 		r.problem("harness", "%v", err)
 	}
 	r.watch.readNewEntries()

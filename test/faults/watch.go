@@ -144,7 +144,7 @@ func (w *watcher) relied(ctx context.Context, why string, partition int32, next 
 	}
 	files := filesBelow(w.dir)
 	if w.log != nil {
-		files = w.readNewEntries()
+		files = logSize(w.dir)
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()

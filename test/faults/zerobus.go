@@ -104,7 +104,7 @@ func (z *fakeZerobus) block() string {
       table             = %q
       rows              = "raw"
       streams           = 2
-      max_message_bytes = "16KiB"
+      max_message_bytes = "256KiB"
     }
   }
 `, z.endpoint, z.workspace, zerobustest.ClientID, zerobustest.ClientSecret, deltaTable)

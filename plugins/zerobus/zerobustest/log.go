@@ -19,6 +19,8 @@ import (
 type Entry struct {
 	Descriptor []byte // empty for JSON
 	Records    [][]byte
+	// End is the size of the log with this entry.
+	End int64
 }
 
 const entryHead = 8
@@ -39,14 +41,15 @@ type tableLog struct {
 	buf  []byte
 }
 
-func logPath(dir, name string) string { return filepath.Join(dir, url.PathEscape(name)+".log") }
+// LogPath is the file of a table's log.
+func LogPath(dir, name string) string { return filepath.Join(dir, url.PathEscape(name)+".log") }
 
 // openLog drops an entry that a crash has torn.
 func openLog(dir, name string) (*tableLog, error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, err
 	}
-	f, err := os.OpenFile(logPath(dir, name), os.O_CREATE|os.O_WRONLY, 0o644)
+	f, err := os.OpenFile(LogPath(dir, name), os.O_CREATE|os.O_WRONLY, 0o644)
 	if err != nil {
 		return nil, err
 	}
@@ -84,7 +87,7 @@ func (e Entry) encode(buf []byte) []byte {
 // ReadLog calls f for each whole entry of a table from a byte on, and returns where
 // to go on. It works with or without a running server.
 func ReadLog(dir, name string, from int64, f func(Entry) error) (next int64, _ error) {
-	file, err := os.Open(logPath(dir, name))
+	file, err := os.Open(LogPath(dir, name))
 	if err != nil {
 		return from, err
 	}
@@ -94,10 +97,12 @@ func ReadLog(dir, name string, from int64, f func(Entry) error) (next int64, _ e
 		if err != nil {
 			return from, withoutEOF(err)
 		}
-		if err := f(decodeEntry(body)); err != nil {
+		e := decodeEntry(body)
+		e.End = from + int64(entryHead+len(body))
+		if err := f(e); err != nil {
 			return from, err
 		}
-		from += int64(entryHead + len(body))
+		from = e.End
 	}
 }
 

@@ -133,7 +133,7 @@ func (s *Stream) commit(records [][]byte) error {
 		return invalid("a record does not fit the table: %v", err)
 	}
 	faultpoint.Hit("received")
-	if err := log.append(Entry{s.descriptor, records}); err != nil {
+	if err := log.append(Entry{Descriptor: s.descriptor, Records: records}); err != nil {
 		return status.Error(codes.Internal, err.Error())
 	}
 	faultpoint.Hit("stored")
