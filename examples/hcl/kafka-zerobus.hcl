@@ -28,7 +28,7 @@ pipeline "earthquakes" {
 
   source "kafka-source" {
     config {
-      brokers = [nonsensitive(env("TWG_BROKERS", "127.0.0.1:9092"))]
+      brokers = [env("TWG_BROKERS", "127.0.0.1:9092")]
       topics  = ["earthquakes"]
       group   = "twg-zerobus"
     }
@@ -36,9 +36,9 @@ pipeline "earthquakes" {
 
   sink "zerobus" "delta" {
     config {
-      endpoint      = nonsensitive(env("TWG_ZEROBUS_ENDPOINT", "http://127.0.0.1:9470"))
-      workspace_url = nonsensitive(env("TWG_WORKSPACE_URL", "http://127.0.0.1:9471"))
-      client_id     = nonsensitive(env("TWG_CLIENT_ID", "twg-dev"))
+      endpoint      = env("TWG_ZEROBUS_ENDPOINT", "http://127.0.0.1:9470")
+      workspace_url = env("TWG_WORKSPACE_URL", "http://127.0.0.1:9471")
+      client_id     = env("TWG_CLIENT_ID", "twg-dev")
       client_secret = env("TWG_CLIENT_SECRET", "twg-dev-secret")
       table         = "main.default.earthquakes"
       refused_table = "main.default.earthquakes_refused"

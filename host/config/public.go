@@ -21,6 +21,7 @@ var publicSettings = map[string][]string{
 	"socket-source": {"cluster", "listen", "stream"},
 	"parquet":       {"dir", "mode", "compression"},
 	"postgres":      {"table", "store_schema", "mode"},
+	"zerobus":       {"endpoint", "workspace_url", "workspace_id", "client_id", "table", "refused_table", "rows", "encoding", "ca_file"},
 	"admin":         {"listen"},
 	"contract":      {"schema_file"},
 }
