@@ -31,10 +31,10 @@ const lacksValue = "is NOT NULL and has no value"
 
 // check finds what neither encoding can write.
 func (f *field) check(c *cell) error {
-	switch bits := f.Type.Kind.Bits(); {
+	switch {
 	case c.null && f.NotNull:
 		return &Misfit{f.Name, lacksValue}
-	case bits > 0 && c.n<<(64-bits)>>(64-bits) != c.n:
+	case c.n<<f.spareBits>>f.spareBits != c.n:
 		return &Misfit{f.Name, fmt.Sprintf("is %s, too small for %d", f.Type, c.n)}
 	case f.Type.Kind == delta.String && !utf8.ValidString(c.s):
 		return &Misfit{f.Name, "is STRING, and the value is not UTF-8"}

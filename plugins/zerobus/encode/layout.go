@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"google.golang.org/protobuf/encoding/protowire"
+
 	"github.com/twg-io/twg/plugins/zerobus/delta"
 	"github.com/twg-io/twg/sdk"
 )
@@ -39,6 +41,10 @@ type field struct {
 	index   int // of its cell
 	from    sdk.Type
 	members []field // of a struct; an array has one, for its elements
+
+	// These follow from Type, and spare each value the lookup.
+	wire      protowire.Type
+	spareBits uint // of an int64
 }
 
 // Bind compares a shape with a table's columns. Its error lists every difference.
@@ -81,6 +87,7 @@ func (b *binder) fields(prefix string, s Shape, columns []delta.Column) (out []f
 var identifier = regexp.MustCompile(`^[A-Za-z_]\w*$`)
 
 func (b *binder) field(path string, f field) field {
+	f.wire, f.spareBits = wireType(f.Type.Kind), uint(64-f.Type.Kind.Bits())%64
 	switch {
 	case !fits(f.from, f.Type):
 		b.differs("%s is %s in the table, and %s needs %s", path, f.Type, f.from, natural(f.from))

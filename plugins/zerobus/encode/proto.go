@@ -24,20 +24,32 @@ func (f *field) appendProto(dst []byte, c *cell) ([]byte, error) {
 	if err := f.check(c); err != nil || c.null {
 		return dst, err
 	}
-	tag := func(t protowire.Type) []byte { return protowire.AppendTag(dst, f.number(), t) }
-	switch f.Type.Kind {
-	case delta.Array:
+	if f.Type.Kind == delta.Array {
 		return f.members[0].appendRepeated(dst, c.items)
-	case delta.Struct:
-		return appendNested(tag(protowire.BytesType), f.members, c.items)
-	case delta.Float:
-		return protowire.AppendFixed32(tag(protowire.Fixed32Type), math.Float32bits(float32(c.f))), nil
-	case delta.Double:
-		return protowire.AppendFixed64(tag(protowire.Fixed64Type), math.Float64bits(c.f)), nil
-	case delta.String, delta.Binary, delta.Decimal, delta.Variant:
-		return protowire.AppendString(tag(protowire.BytesType), c.s), nil
 	}
-	return protowire.AppendVarint(tag(protowire.VarintType), uint64(c.n)), nil
+	switch dst = binary.AppendUvarint(dst, protowire.EncodeTag(f.number(), f.wire)); {
+	case f.wire == protowire.VarintType:
+		return binary.AppendUvarint(dst, uint64(c.n)), nil
+	case f.wire == protowire.Fixed32Type:
+		return protowire.AppendFixed32(dst, math.Float32bits(float32(c.f))), nil
+	case f.wire == protowire.Fixed64Type:
+		return protowire.AppendFixed64(dst, math.Float64bits(c.f)), nil
+	case f.Type.Kind == delta.Struct:
+		return appendNested(dst, f.members, c.items)
+	}
+	return append(binary.AppendUvarint(dst, uint64(len(c.s))), c.s...), nil
+}
+
+func wireType(k delta.Kind) protowire.Type {
+	switch {
+	case k == delta.Boolean || k.Bits() > 0:
+		return protowire.VarintType
+	case k == delta.Float:
+		return protowire.Fixed32Type
+	case k == delta.Double:
+		return protowire.Fixed64Type
+	}
+	return protowire.BytesType
 }
 
 func (f *field) appendRepeated(dst []byte, items []cell) (_ []byte, err error) {

@@ -15,15 +15,15 @@ const (
 )
 
 // batchRequest encodes an EphemeralStreamRequest around records without copying them.
-func batchRequest(offset int64, isProto bool, records []byte) mem.BufferSlice {
+func batchRequest(offset int64, isProto bool, records mem.Buffer) mem.BufferSlice {
 	arm := protowire.Number(batchJSON)
 	if isProto {
 		arm = batchProto
 	}
 	inner := protowire.AppendVarint(protowire.AppendTag(nil, batchOffset, protowire.VarintType), uint64(offset))
-	inner = appendPrefix(inner, arm, len(records))
-	head := append(appendPrefix(nil, requestBatch, len(inner)+len(records)), inner...)
-	return mem.BufferSlice{mem.SliceBuffer(head), mem.SliceBuffer(records)}
+	inner = appendPrefix(inner, arm, records.Len())
+	head := append(appendPrefix(nil, requestBatch, len(inner)+records.Len()), inner...)
+	return mem.BufferSlice{mem.SliceBuffer(head), records}
 }
 
 func appendPrefix(dst []byte, field protowire.Number, length int) []byte {

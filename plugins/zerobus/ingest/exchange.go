@@ -89,6 +89,7 @@ func (x *exchange) step(ctx context.Context) error {
 	outbox, next := x.next()
 	select {
 	case outbox <- next:
+		next.lent.Add(1)
 		x.sent++ // before Send returns, since the acknowledgement may come first
 	case <-x.stream.queue.pushed:
 	case e := <-x.events:
@@ -160,6 +161,7 @@ func (x *exchange) acknowledge(offset int64) error {
 		faultpoint.Hit("acked")
 		m := x.stream.queue.pop()
 		x.stream.progress()
+		m.recycle()
 		m.owner.Acked(m.tags)
 	}
 	return nil

@@ -3,6 +3,7 @@ package ingest
 import (
 	"context"
 	"slices"
+	"sync/atomic"
 
 	"google.golang.org/protobuf/encoding/protowire"
 
@@ -26,11 +27,13 @@ type Message struct {
 	tags  []int
 	// suspect says that it was unacknowledged when the service refused a record.
 	suspect bool
+	// lent counts the connections that may still read body.
+	lent atomic.Int32
 }
 
 // NewMessage returns an empty message with room for some bytes.
 func NewMessage(owner Owner, room int) *Message {
-	return &Message{owner: owner, body: make([]byte, 0, room)}
+	return &Message{owner: owner, body: newBody(room)}
 }
 
 // Add copies a record into m.

@@ -1,0 +1,40 @@
+package ingest
+
+import (
+	"sync"
+
+	"google.golang.org/grpc/mem"
+)
+
+// Bodies from this size on are reused, in multiples of it.
+const bodyStep = 128 << 10
+
+var bodies sync.Pool // of *[]byte
+
+func newBody(room int) []byte {
+	if room < bodyStep {
+		return make([]byte, 0, room)
+	}
+	if b, ok := bodies.Get().(*[]byte); ok && cap(*b) >= room {
+		return (*b)[:0]
+	}
+	return make([]byte, 0, (room/bodyStep+1)*bodyStep)
+}
+
+// recycle gives up the body of an acknowledged message, unless gRPC may still read
+// it or it is part of another's.
+func (m *Message) recycle() {
+	if m.lent.Load() == 0 && !m.suspect && cap(m.body) >= bodyStep {
+		bodies.Put(new(m.body))
+	}
+}
+
+// loan is the pool by which gRPC says that it is done with a message's body.
+type loan struct {
+	mem.NopBufferPool
+	of *Message
+}
+
+func (l loan) Put(*[]byte) { l.of.lent.Add(-1) }
+
+func (m *Message) buffer() mem.Buffer { return mem.NewBuffer(new(m.body), loan{of: m}) }
