@@ -15,48 +15,58 @@ import (
 // and commit takes only Committables. An ackgate.Committable cannot be made
 // outside ackgate, and ackgate makes it from durable outcomes of receipts (or
 // from a Start at a position below which the store holds everything). So what
-// is committed lags what is durable and never leads it: INV1, INV2.
+// is committed may lag what is durable but never leads it, and a crash can
+// repeat records but not lose them.
 
-// committer is the one commit that may be under way.
+// committer owns the one commit that may be under way.
 type committer struct {
+	*env
+	gate        *ackgate.Gate
+	onCommitted func(ackgate.Committable)
+	turn        chan struct{} // held by the goroutine that is committing
+
 	busy  bool
-	since time.Time // since when something durable waits; zero: nothing does
-	retry time.Time // after a failure: not before
-	fails int
+	since time.Time // when a durable position began to wait; zero if none does
+	retry time.Time // the earliest next attempt after a failure
+	fails int       // in a row
+	stats commitStats
+}
+
+func newCommitter(e *env, gate *ackgate.Gate, onCommitted func(ackgate.Committable)) *committer {
+	return &committer{env: e, gate: gate, onCommitted: onCommitted, turn: make(chan struct{}, 1)}
 }
 
 const commitTimeout = 30 * time.Second
 
 // commitReady commits what the gate has ready, one request at a time; what
 // becomes ready meanwhile goes into the next.
-func (p *Pipeline) commitReady() {
-	if p.commits.busy || p.src == nil || !p.src.isOpen() || time.Now().Before(p.commits.retry) {
+func (cm *committer) commitReady(src *source) {
+	if cm.busy || !src.isOpen() || time.Now().Before(cm.retry) {
 		return
 	}
-	ready := p.gate.Ready(nil)
+	ready := cm.gate.Ready(nil)
 	if len(ready) == 0 {
-		p.commits.since = time.Time{}
+		cm.since = time.Time{}
 		return
 	}
-	if p.commits.since.IsZero() {
-		p.commits.since = time.Now()
+	if cm.since.IsZero() {
+		cm.since = time.Now()
 	}
-	p.commits.busy = true
-	src := p.src
-	p.goRun(func() {
-		errs := p.commit(src.life, src.reader, ready)
-		p.box.post(func() { p.committed(ready, errs) })
+	cm.busy = true
+	cm.wg.Go(func() {
+		errs := cm.commit(src.life, src.reader, ready)
+		cm.box.post(func() { cm.committed(ready, errs) })
 	})
 }
 
 // commit tells a source's server how far everything is durable. It waits for
 // its turn: a start may have a position of its own to commit.
-func (p *Pipeline) commit(ctx context.Context, r sdk.Reader, ready []ackgate.Committable) []error {
+func (cm *committer) commit(ctx context.Context, r sdk.Reader, ready []ackgate.Committable) []error {
 	ctx, cancel := context.WithTimeout(ctx, commitTimeout)
 	defer cancel()
 	select {
-	case p.committing <- struct{}{}:
-		defer func() { <-p.committing }()
+	case cm.turn <- struct{}{}:
+		defer func() { <-cm.turn }()
 	case <-ctx.Done():
 		return slices.Repeat([]error{ctx.Err()}, len(ready))
 	}
@@ -68,47 +78,40 @@ func (p *Pipeline) commit(ctx context.Context, r sdk.Reader, ready []ackgate.Com
 	return r.Commit(ctx, marks)
 }
 
-// committed takes the answer. What failed is ready again after a pause; if
-// the stream has gone elsewhere, Revoking, Lost or the source's end say so.
-func (p *Pipeline) committed(ready []ackgate.Committable, errs []error) {
-	p.commits.busy = false
-	failed := p.noteCommitted(ready, errs)
-	p.stat.Observed.commitDone(failed)
+// committed handles the source's answer. Failed positions are retried after a
+// backoff; if a stream has moved, Revoking, Lost or the source's end will say so.
+func (cm *committer) committed(ready []ackgate.Committable, errs []error) {
+	cm.busy = false
+	failed := cm.noteCommitted(ready, errs)
+	cm.stats.add(failed)
 	if failed == nil {
-		p.commits.fails, p.commits.since = 0, time.Time{}
+		cm.fails, cm.since = 0, time.Time{}
 		return
 	}
-	p.commits.fails++
+	cm.fails++
 	if sdk.KindOf(failed) == sdk.KindFatal {
-		p.halt(fmt.Errorf("commit positions: %w", failed))
+		cm.halt(fmt.Errorf("commit positions: %w", failed))
 	}
-	p.commits.retry = time.Now().Add(backoff(p.commits.fails))
-	p.log.Warn("commit failed; trying again", "error", failed)
+	cm.retry = time.Now().Add(backoff(cm.fails))
+	cm.log.Warn("commit failed; trying again", "error", failed)
 }
 
 // noteCommitted tells the gate what became of each position and returns an
 // error, a fatal one if there is one.
-func (p *Pipeline) noteCommitted(ready []ackgate.Committable, errs []error) (failed error) {
+func (cm *committer) noteCommitted(ready []ackgate.Committable, errs []error) (failed error) {
 	for i, c := range ready {
 		if errs != nil && errs[i] != nil {
-			p.gate.Failed(c)
+			cm.gate.Failed(c)
 			if sdk.KindOf(failed) != sdk.KindFatal {
 				failed = errs[i]
 			}
 			continue
 		}
-		p.gate.Committed(c)
-		p.noteBase(c)
+		cm.gate.Committed(c)
+		cm.onCommitted(c)
 	}
 	return failed
 }
 
-// noteBase notes what the source's server holds now, also if the run that it
-// was committed for is over: the stream may have been assigned again with what
-// stood there before.
-func (p *Pipeline) noteBase(c ackgate.Committable) {
-	if st := p.byKey[c.Stream()]; st != nil {
-		st.base, st.hasBase = c, true
-		st.proof, st.hasProof = c, true
-	}
-}
+// sourceGone notes that no position is waiting for a commit any more.
+func (cm *committer) sourceGone() { cm.since = time.Time{} }

@@ -7,8 +7,8 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// credit answers WaitCredit for a source in the host's own process; one in
-// another process has its credit there (sdk.CreditGranter).
+// credit implements WaitCredit for an in-process source. A source in another process
+// keeps its credit there (see sdk.CreditGranter).
 type credit struct {
 	mu    sync.Mutex
 	bytes int64
@@ -38,9 +38,9 @@ func (c *credit) wait(ctx, life context.Context) (int64, error) {
 		case <-ctx.Done():
 			return 0, ctx.Err()
 		case <-life.Done():
-			return 0, errSourceOver
+			return 0, errSourceClosed
 		}
 	}
 }
 
-var errSourceOver = &sdk.Error{Op: "call the host", Kind: sdk.KindRetryable, Scope: sdk.ScopeSession, Err: context.Canceled}
+var errSourceClosed = &sdk.Error{Op: "call the host", Kind: sdk.KindRetryable, Scope: sdk.ScopeSession, Err: context.Canceled}

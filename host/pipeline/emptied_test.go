@@ -19,7 +19,7 @@ func (s *fakeStore) empty() {
 	s.rows, s.ledger = newStore().rows, ledger.State{}
 }
 
-// INV1: the sink is emptied while the pipeline runs, behind positions that it
+// The sink is emptied while the pipeline runs, behind positions that it
 // has committed: an alarm says so, and everything is read again. With `latest`
 // the start must not be chosen anew: what arrived since would be skipped.
 func TestSinkEmptiedWhileRunning(t *testing.T) {
@@ -68,7 +68,7 @@ func (s *fakeStore) rewind(k sdk.Stream, at int64) {
 	}
 }
 
-// INV1: the store is restored to an older state while no session is open. What
+// The store is restored to an older state while no session is open. What
 // it lost is read again, though its epoch is still the current one.
 func TestStoreRestoredBetweenSessions(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

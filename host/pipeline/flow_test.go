@@ -13,7 +13,7 @@ import (
 
 const mib = 1 << 20
 
-// Case 6: the sink is down for ten minutes while a million records wait. What
+// The sink is down for ten minutes while a million records wait. What
 // is held is bounded, the member stays in its group, nothing is fetched, and
 // afterwards everything arrives once.
 func TestSinkDownTenMinutes(t *testing.T) {
@@ -51,7 +51,7 @@ func TestSinkDownTenMinutes(t *testing.T) {
 	})
 }
 
-// INV5: after the warm-up, records expand a hundredfold. The estimate follows,
+// After the warm-up, records expand a hundredfold. The estimate follows,
 // and what may be fetched shrinks with it.
 func TestExpansionAfterWarmUp(t *testing.T) {
 	const budget = mib
@@ -104,7 +104,7 @@ func TestThousandTinyPartitions(t *testing.T) {
 	})
 }
 
-// F5: a record that fits the full but not the warm-up budget: with nothing in
+// A record that fits the full but not the warm-up budget: with nothing in
 // flight the warm-up ends at once, and nothing stalls behind it.
 func TestRecordAboveTheWarmUpBudget(t *testing.T) {
 	for name, c := range map[string]struct {
@@ -150,7 +150,7 @@ func memoryAt(ratio float64) func() (int64, int64) {
 	return func() (int64, int64) { return int64(ratio * 1e9), 1e9 }
 }
 
-// F2: memory is high and hardly anything is held: it is the allocator's
+// Memory is high and hardly anything is held: it is the allocator's
 // garbage, and no reason to throttle.
 func TestGarbageDoesNotThrottle(t *testing.T) {
 	src := &loadSource{parts: 1, records: 3000, perPart: 10, size: bytesEach(100)}
@@ -194,8 +194,8 @@ func TestMemoryPausesTheSource(t *testing.T) {
 	})
 }
 
-// F3: the sink takes everything and answers nothing, memory is high: it is
-// warned of, then unhealthy, then the end. F8 is not the diagnosis.
+// The sink takes everything and answers nothing, memory is high: it is
+// warned of, then unhealthy, then the end. It is not reported as a bottleneck.
 func TestStuckEnds(t *testing.T) {
 	src := &loadSource{parts: 1, records: 100_000, perPart: 100, size: bytesEach(100)}
 	underLoad(t, src, func(r *rig, cfg *Config) {
@@ -253,7 +253,7 @@ func TestSinkThatComesAndGoes(t *testing.T) {
 	}
 }
 
-// F3: nothing is in flight, memory is high, and the source is behind: stuck, if
+// Nothing is in flight, memory is high, and the source is behind: stuck, if
 // its server answers; if that is away, the matter is another one.
 func TestNothingComes(t *testing.T) {
 	for name, reachable := range map[string]bool{"the server answers": true, "the server is away": false} {
@@ -273,7 +273,7 @@ func TestNothingComes(t *testing.T) {
 	}
 }
 
-// F3, F8: a saturated sink with low memory is the bottleneck, and neither a
+// A saturated sink with low memory is the bottleneck, and neither a
 // slow nor an idle one is stuck, whatever memory says.
 func TestSlowSinkIsNotStuck(t *testing.T) {
 	for name, c := range map[string]struct {
@@ -340,27 +340,3 @@ type recoverable struct {
 
 type notAsked struct{ nobody }
 type nobody struct{ sdk.RecoveryStore }
-
-// grants counts what a source is granted.
-type grants struct {
-	sdk.Reader
-	n int64
-}
-
-func (g *grants) Grant(n int64) { g.n += n }
-
-// The pause is one of its own: also where the budget leaves something.
-func TestPausedGrantsNothing(t *testing.T) {
-	p := New(Config{MemoryBudget: mib, Logger: quiet()})
-	g, opened := &grants{}, make(chan struct{})
-	close(opened)
-	p.src = &source{opened: opened, reader: g}
-	p.flow.pressure.Observe(time.Now(), flow.Reading{Memory: .95, Held: .1})
-	if p.grant(); g.n != 0 {
-		t.Errorf("%d granted while paused", g.n)
-	}
-	p.flow.pressure.Observe(time.Now(), flow.Reading{Memory: .5, Held: .1})
-	if p.grant(); g.n == 0 {
-		t.Error("nothing granted afterwards")
-	}
-}

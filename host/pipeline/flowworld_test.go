@@ -248,7 +248,7 @@ func (r *rig) caughtUp(within time.Duration) {
 	}
 }
 
-// bounded checks INV5 by what the source knows of frames that were not freed.
+// bounded checks the memory bound by what the source knows of frames that were not freed.
 func (r *rig) bounded(budget int64) {
 	r.t.Helper()
 	frame := int64(frameLen(r.src.size(0), r.src.perPart))

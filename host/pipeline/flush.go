@@ -2,61 +2,92 @@ package pipeline
 
 import "time"
 
-// unasked follows what was sent in a session, is not answered, and no Flush has
-// asked about. Owned by the loop.
-type unasked struct {
-	flushed uint64 // up to which seq a Flush has asked for receipts
-	charge  int64  // of what came after it
-	first   uint64 // no batch before it is unasked
+// flushIfDue asks the sink for receipts. Otherwise a sink that answers when it closes
+// a file could wait for data, while the budget holds data back until it answers.
+// Flushing without need would split a large file into small ones.
+func (p *Pipeline) flushIfDue() {
+	switch {
+	case !p.out.canFlush():
+	case p.needsReceiptsNow() || time.Since(p.out.oldestUnflushed()) >= p.fileAge()+p.cfg.MaxAckDelay:
+		p.out.flushAll()
+	default:
+		p.out.flushIfHoldingBudget()
+	}
 }
 
-// flushIfDue asks for receipts when a sink that acknowledges at close would
-// otherwise wait for data that admission holds back, and the reverse. What a
-// sink answers by itself needs no Flush: it would make two small files out of a
-// large one.
-func (p *Pipeline) flushIfDue() {
-	o := &p.out
-	if o.ses == nil || o.unasked.charge == 0 {
+func (p *Pipeline) needsReceiptsNow() bool {
+	return p.health.paused() || p.stopping() || p.assigned.awaitsReceipts() || p.cfg.UntilCaughtUp && p.allReceived()
+}
+
+// manyStreams is the count at which a file source holds new streams back until
+// others are durable.
+const manyStreams = 3072
+
+// fileAge is how long the gating sink may currently take to fill a file. It is zero
+// while a prompt receipt matters more than a large file: to show that an outage or
+// a stall is over, to unblock the source, or to spare a secondary's buffer.
+func (p *Pipeline) fileAge() time.Duration {
+	if p.cfg.FileAge == 0 || p.health.inDoubt() || p.assigned.count() >= manyStreams || p.secondaries.wouldOverflow(p.out.unflushed.charge) {
+		return 0
+	}
+	return p.cfg.FileAge
+}
+
+// unflushed tracks a session's unanswered batches that no Flush covers.
+type unflushed struct {
+	flushed uint64 // the last seq that a Flush covers
+	charge  int64  // of the unanswered batches after it
+	first   uint64 // where the search for the oldest of them starts
+}
+
+// answered notes that a batch is fully answered.
+func (u *unflushed) answered(seq uint64, charge int64) {
+	if seq > u.flushed {
+		u.charge -= charge
+	}
+}
+
+func (o *outbound) canFlush() bool { return o.isOpen() && o.unflushed.charge != 0 }
+
+func (o *outbound) flushAll() { o.flush(o.lastSeq) }
+
+// flushIfHoldingBudget flushes once the sink holds half of the budget. It leaves out
+// batches that are still queued, because the sink would wait for them.
+func (o *outbound) flushIfHoldingBudget() {
+	if !o.ses.isBelow(o.unflushed.charge - o.budget.Limit()/2) {
 		return
 	}
-	switch {
-	case p.flow.pressure.Paused() || p.stopping != nil || len(p.revokes) > 0 || len(p.gapped) > 0 ||
-		p.cfg.UntilCaughtUp && p.allReceived() || time.Since(o.oldestUnasked()) >= p.fileAge()+p.cfg.MaxAckDelay:
-		o.flush(o.lastSeq)
-	case o.ses.isBelow(o.unasked.charge - p.flow.adm.Limit()/2):
-		// Only what the sink has got, or is about to: it would wait for the rest.
-		if to := o.ses.taken(); to > o.unasked.flushed {
-			o.flush(to)
-		}
+	if to := o.ses.taken(); to > o.unflushed.flushed {
+		o.flush(to)
 	}
 }
 
 func (o *outbound) flush(to uint64) {
-	if !o.owesFlush() {
-		o.askedAt = time.Now()
+	if !o.flushPending() {
+		o.flushedAt = time.Now()
 	}
-	o.unasked = unasked{flushed: to, first: to + 1}
+	o.unflushed = unflushed{flushed: to, first: to + 1}
 	for seq := to + 1; seq <= o.lastSeq; seq++ {
 		if s := o.sent[seq]; s != nil {
-			o.unasked.charge += s.charge
+			o.unflushed.charge += s.charge
 		}
 	}
 	o.ses.flush(to)
 }
 
-// owesFlush reports whether a batch that a Flush has asked about is unanswered.
-func (o *outbound) owesFlush() bool {
+// flushPending reports whether a batch that a Flush covers is still unanswered.
+func (o *outbound) flushPending() bool {
 	for seq := range o.sent {
-		if seq <= o.unasked.flushed {
+		if seq <= o.unflushed.flushed {
 			return true
 		}
 	}
 	return false
 }
 
-// oldestUnasked is when the oldest batch was sent that nobody has asked about.
-func (o *outbound) oldestUnasked() time.Time {
-	u := &o.unasked
+// oldestUnflushed returns when the oldest unflushed batch was sent.
+func (o *outbound) oldestUnflushed() time.Time {
+	u := &o.unflushed
 	for ; u.first <= o.lastSeq; u.first++ {
 		if s := o.sent[u.first]; s != nil {
 			return s.at
@@ -65,9 +96,7 @@ func (o *outbound) oldestUnasked() time.Time {
 	return time.Now()
 }
 
-// answered notes that a batch is answered in full.
-func (u *unasked) answered(seq uint64, charge int64) {
-	if seq > u.flushed {
-		u.charge -= charge
-	}
+// fillingFile reports whether the sink has batches but owes no receipt yet.
+func (o *outbound) fillingFile(fileAge time.Duration) bool {
+	return o.unflushed.charge > 0 && time.Since(o.oldestUnflushed()) < fileAge && !o.flushPending()
 }

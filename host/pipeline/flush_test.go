@@ -36,25 +36,25 @@ func TestWhatTheSinkHasGot(t *testing.T) {
 		t.Errorf("batch %d is taken, 20 wait", s.taken())
 	}
 	pop(1)
-	if s.tookAt = s.tookAt.Add(-2 * blocked); !s.isBelow(5) {
+	if s.tookAt = s.tookAt.Add(-2 * blockedAfter); !s.isBelow(5) {
 		t.Error("a writer that is blocked does not count")
 	}
 }
 
 // A batch that is answered without being asked needs no Flush; one that a Flush
 // asked about is not counted twice.
-func TestUnasked(t *testing.T) {
-	o := &outbound{ses: newSession(1, nil, nil, nil), lastSeq: 4, sent: map[uint64]*sending{}, unasked: unasked{first: 1}}
+func TestUnflushed(t *testing.T) {
+	o := &outbound{ses: newSession(1, nil, nil, nil), lastSeq: 4, sent: map[uint64]*sentBatch{}, unflushed: unflushed{first: 1}}
 	at := time.Now()
 	for seq := uint64(1); seq <= 4; seq++ {
-		o.sent[seq] = &sending{at: at.Add(time.Duration(seq) * time.Hour), charge: 10}
-		o.unasked.charge += 10
+		o.sent[seq] = &sentBatch{at: at.Add(time.Duration(seq) * time.Hour), charge: 10}
+		o.unflushed.charge += 10
 	}
-	answer := func(seq uint64) { delete(o.sent, seq); o.unasked.answered(seq, 10) }
+	answer := func(seq uint64) { delete(o.sent, seq); o.unflushed.answered(seq, 10) }
 	want := func(charge int64, oldest int) {
 		t.Helper()
-		if o.unasked.charge != charge || charge > 0 && !o.oldestUnasked().Equal(at.Add(time.Duration(oldest)*time.Hour)) {
-			t.Errorf("%d unasked since %s, want %d", o.unasked.charge, o.oldestUnasked(), charge)
+		if o.unflushed.charge != charge || charge > 0 && !o.oldestUnflushed().Equal(at.Add(time.Duration(oldest)*time.Hour)) {
+			t.Errorf("%d unflushed since %s, want %d", o.unflushed.charge, o.oldestUnflushed(), charge)
 		}
 	}
 	want(40, 1)

@@ -8,8 +8,8 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// Measured is how a sink answers: Latency is seconds from a batch's sending to
-// its last answer; the others are of the batches that were sent.
+// Measured describes a sink's traffic: the seconds from sending a batch to its last
+// answer, and the sizes of the batches sent.
 type Measured struct {
 	Latency, BatchBytes, BatchRecords Histogram
 }
@@ -18,7 +18,7 @@ func newMeasured() Measured {
 	return Measured{Histogram{Bounds: latencyBounds}, Histogram{Bounds: byteBounds}, Histogram{Bounds: recordBounds}}
 }
 
-// sent counts a batch that a sink is sent.
+// sent counts a batch sent to the sink.
 func (m *Measured) sent(b *sdk.Batch) {
 	m.BatchBytes.observe(float64(b.Bytes()))
 	m.BatchRecords.observe(float64(b.NumRows()))
@@ -50,8 +50,8 @@ func (m *meter) read() Measured {
 	return m.m
 }
 
-// Histogram counts values by bounds that are fixed. It is a value: a copy does
-// not change any more. The zero value is empty and has no bounds.
+// Histogram counts values in fixed buckets. A copy is a snapshot. The zero value is
+// empty and has no bounds.
 type Histogram struct {
 	// Bounds must not be changed. Counts[i] are the values up to Bounds[i] and
 	// above the one before; the one after the last bound counts the rest.

@@ -1,7 +1,7 @@
 package pipeline
 
 import (
-	"fmt"
+	"slices"
 	"sort"
 	"time"
 
@@ -11,35 +11,18 @@ import (
 	"github.com/twg-io/twg/sdk/frame"
 )
 
-// item is a batch on its way: from the source until its last outcome.
+// item follows a source batch from its arrival until its last outcome.
 type item struct {
-	id    uint64
-	came  time.Time
-	batch *sdk.Batch
-	frame *shared // with secondaries
-	// rows has the frame's rows of each span; left what of each span is not
-	// durable and still wanted.
-	rows []sdk.RowRange
-	left [][]coverage.Interval
-	// inFlight counts the sends that the sink has not answered in full.
+	id      uint64
+	arrived time.Time
+	batch   *sdk.Batch            // nil once released
+	frame   *sharedFrame          // nil without secondaries
+	rows    []sdk.RowRange        // per span, its rows in the frame
+	left    [][]coverage.Interval // per span, what still has to become durable
+	// inFlight counts the sends that the sink has not fully answered.
 	inFlight int
 	attempts int
 	oversize *oversize
-}
-
-// oversize is a record that admission refuses.
-type oversize struct {
-	stream   sdk.Stream
-	position int64
-	bytes    int
-}
-
-// tooLarge says why an oversize record cannot be had.
-func (p *Pipeline) tooLarge(it *item) string {
-	if limit := p.cfg.Limits.MaxRecordBytes; it.oversize.bytes > limit {
-		return fmt.Sprintf("it has %d bytes, more than max_record_bytes = %d; raise the limit, or", it.oversize.bytes, limit)
-	}
-	return fmt.Sprintf("it is the largest of a frame of %d bytes, more than can be granted now; raise memory_budget, or max_record_bytes, which bounds a frame too, or", it.batch.Bytes())
 }
 
 // newItem checks that b's rows are grouped by stream, ascend, and lie inside
@@ -60,7 +43,7 @@ func newItem(b *sdk.Batch, ids *recordid.Hasher, maxRecord int) (*item, error) {
 		it.left[i] = []coverage.Interval{{From: s.From, Next: s.Next}}
 	}
 	if row != b.Frame.NumRecords() {
-		return nil, protocolErrorOf("source", "row %d of a batch is of %s, which has no span there", row, b.Frame.Stream(b.Frame.StreamIndex(row)))
+		return nil, protocolErrorOf("source", "row %d of a batch belongs to %s, which has no span there", row, b.Frame.Stream(b.Frame.StreamIndex(row)))
 	}
 	it.oversize = findOversize(b.Frame, maxRecord)
 	var err error
@@ -84,42 +67,12 @@ func rowsOf(v frame.View, row int, s sdk.Span) (int, error) {
 	return row, nil
 }
 
-// findOversize looks for a record above the limit. Only a frame above it can
-// hold one.
-func findOversize(v frame.View, limit int) *oversize {
-	if v.Len() <= limit {
-		return nil
-	}
-	for i := range v.NumRecords() {
-		if n := recordSize(v, i); n > limit {
-			return &oversize{v.Stream(v.StreamIndex(i)), v.Position(i), n}
-		}
-	}
-	return nil
+// span returns the index of a run's span.
+func (it *item) span(s sdk.Stream, run uint64) int {
+	return slices.IndexFunc(it.batch.Spans, func(sp sdk.Span) bool { return sp.Run == run && sp.Stream == s })
 }
 
-// largest is the frame's largest record; nil: it has none.
-func largest(v frame.View) *oversize {
-	var out *oversize
-	for i := range v.NumRecords() {
-		if n := recordSize(v, i); out == nil || n > out.bytes {
-			out = &oversize{v.Stream(v.StreamIndex(i)), v.Position(i), n}
-		}
-	}
-	return out
-}
-
-// recordSize is what a record's key, value and headers have together.
-func recordSize(v frame.View, i int) int {
-	n := len(v.Key(i)) + len(v.Value(i))
-	from, to := v.Headers(i)
-	for h := from; h < to; h++ {
-		n += len(v.HeaderName(h)) + len(v.HeaderValue(h))
-	}
-	return n
-}
-
-// dropRun says that nothing of a run is wanted any more.
+// dropRun gives up on the spans of a run.
 func (it *item) dropRun(run uint64) {
 	for i, s := range it.batch.Spans {
 		if s.Run == run {
@@ -138,9 +91,9 @@ func (it *item) wanted() bool {
 	return false
 }
 
-// durable takes [from, next) off what is left of span i and returns how many
-// rows that were.
-func (it *item) durable(i int, from, next int64) int {
+// markDurable removes [from, next) from what is left of span i and returns the
+// number of rows removed.
+func (it *item) markDurable(i int, from, next int64) int {
 	n := 0
 	for _, l := range it.left[i] {
 		r := it.rowsWithin(i, max(l.From, from), min(l.Next, next))
@@ -183,9 +136,8 @@ func (it *item) rowsWithin(i int, from, next int64) sdk.RowRange {
 	return sdk.RowRange{From: at(from), To: at(next)}
 }
 
-// compose makes the batches to send: all of the item where all is left; else
-// one batch for each layer of what is left, since a batch has one span a
-// stream. The payload itself is never rewritten.
+// compose builds the batches that carry what is left, without rewriting the frame.
+// A batch has one span per stream, so a span with holes needs several batches.
 func (it *item) compose() []*sdk.Batch {
 	var out []*sdk.Batch
 	for layer := 0; ; layer++ {

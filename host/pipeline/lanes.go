@@ -2,149 +2,147 @@ package pipeline
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/twg-io/twg/host/lane"
 	"github.com/twg-io/twg/host/recovery"
+	"github.com/twg-io/twg/host/typed"
 	"github.com/twg-io/twg/sdk"
 )
 
-// This file feeds the secondaries. Only what the gating sink holds enters a
-// lane, and nothing here waits for one: INV9.
-
-// newLanes makes a lane for each secondary that this host delivers to.
-func (p *Pipeline) newLanes() {
-	store, ok := p.store.(sdk.RecoveryStore)
-	if !ok || p.cfg.Role == RoleRecovery {
+// addLanes creates a lane for each secondary that this host delivers to.
+func (sec *secondaries) addLanes(b budget) {
+	store, ok := sec.store.(sdk.RecoveryStore)
+	if !ok || sec.cfg.Role == RoleRecovery {
 		return
 	}
-	for _, s := range p.cfg.Secondaries {
+	for _, s := range sec.cfg.Secondaries {
 		m := newMeter()
-		p.meters = append(p.meters, m)
-		p.lanes = append(p.lanes, lane.New(lane.Config{
+		l := lane.New(lane.Config{
 			Sent: m.sent, Answered: m.answered,
-			Name: s.Name, Pipeline: p.cfg.Name, Owner: p.cfg.Owner, Sink: p.liveSink(s), Follows: s.Caps.Upserts, DurableFlush: s.Caps.FlushesLater(), Store: store,
-			Check: p.checkOf(s, s.Sink), CheckEvery: recovery.CheckEvery,
-			Buffer: orDefault(s.Buffer, DefaultLaneBuffer), Weigh: p.charge, Attempts: s.attempts(),
-			MaxAckDelay: p.cfg.MaxAckDelay, FileAge: s.FileAge, Patient: p.cfg.UntilCaughtUp, Limits: p.cfg.Limits, Logger: p.log,
-		}))
+			Name: s.Name, Pipeline: sec.cfg.Name, Owner: sec.cfg.Owner, Sink: sec.liveSink(s), Follows: s.Caps.Upserts, DurableFlush: s.Caps.FlushesLater(), Store: store,
+			Check: sec.coverageCheck(s, s.Sink), CheckEvery: recovery.CheckEvery,
+			Buffer: s.buffer(), Weigh: b.charge, Attempts: s.attempts(),
+			MaxAckDelay: sec.cfg.MaxAckDelay, FileAge: s.FileAge, Patient: sec.cfg.UntilCaughtUp, Limits: sec.cfg.Limits, Logger: sec.log,
+		})
+		sec.lanes = append(sec.lanes, meteredLane{l, m})
 	}
 }
 
-// shared counts who still needs a frame.
-type shared struct {
+// liveSink wraps a lane's sink so that it accepts raw batches even if it is typed.
+func (sec *secondaries) liveSink(s Secondary) sdk.Sink {
+	return s.Tables.Wrap(s.Sink, typed.Use{Path: typed.Live, Room: s.buffer(), Alarm: sec.postAlarm})
+}
+
+func (sec *secondaries) laneNames() []string {
+	names := make([]string, len(sec.lanes))
+	for i := range names {
+		names[i] = sec.cfg.Secondaries[i].Name
+	}
+	return names
+}
+
+func (sec *secondaries) beginStream(s sdk.Stream, position int64) {
+	for _, l := range sec.lanes {
+		l.Begin(s, position)
+	}
+}
+
+func (sec *secondaries) dropStream(s sdk.Stream) {
+	for _, l := range sec.lanes {
+		l.Drop(s)
+	}
+}
+
+// sharedFrame counts the references to a frame.
+type sharedFrame struct {
 	refs atomic.Int32
 	free func()
 }
 
-func (s *shared) release() {
+func (s *sharedFrame) release() {
 	if s.refs.Add(-1) == 0 && s.free != nil {
 		s.free()
 	}
 }
 
-// share lets lanes keep a batch's frame beyond the gate.
-func (it *item) share() {
-	it.frame = &shared{free: it.batch.Free}
+// share lets the lanes keep an item's frame after the gating path has released it.
+func (sec *secondaries) share(it *item) {
+	if len(sec.lanes) == 0 {
+		return
+	}
+	it.frame = &sharedFrame{free: it.batch.Free}
 	it.frame.refs.Store(1)
 	it.batch.Free = it.frame.release
 }
 
-// offer hands what a receipt made durable to the lanes. What is of a run that
-// is over is left to recovery: the next owner's floor lies above it.
-func (p *Pipeline) offer(it *item, outcomes []sdk.Outcome) {
-	if len(p.lanes) == 0 {
+// runProgress is what offer needs to know from assignments.
+type runProgress interface {
+	isRunning(run uint64) bool
+	frontier(run uint64) (int64, bool)
+}
+
+// offer hands the lanes what a receipt made durable. Spans of ended runs are left to
+// recovery, because the next owner's floor lies above them.
+func (sec *secondaries) offer(it *item, outcomes []sdk.Outcome, runs runProgress) {
+	if len(sec.lanes) == 0 {
 		return
 	}
 	var spans []sdk.Span
 	var rows []sdk.RowRange
 	for k := range outcomes {
 		o := &outcomes[k]
-		if o.Kind != sdk.Durable || p.byRun[o.Run] == nil {
+		if o.Kind != sdk.Durable || !runs.isRunning(o.Run) {
 			continue
 		}
 		i := it.span(o.Stream, o.Run)
 		s := it.batch.Spans[i]
-		s.From, s.Next, s.Epoch = o.From, o.Next, sdk.Epoch{} // the epoch is raw's
+		s.From, s.Next, s.Epoch = o.From, o.Next, sdk.Epoch{} // the epoch is valid only at the gating sink
 		spans, rows = append(spans, s), append(rows, it.rowsWithin(i, o.From, o.Next))
 	}
-	for _, l := range p.lanes {
+	for _, l := range sec.lanes {
 		if len(spans) > 0 {
 			it.frame.refs.Add(1)
 			l.Offer(&sdk.Batch{Frame: it.batch.Frame, IDs: it.batch.IDs, Spans: spans, Free: it.frame.release}, rows)
 		}
 		for _, s := range spans {
-			if r, ok := p.gate.Run(s.Run); ok {
-				l.Advance(s.Stream, r.Frontier)
+			if frontier, ok := runs.frontier(s.Run); ok {
+				l.Advance(s.Stream, frontier)
 			}
 		}
 	}
 }
 
-// raiseFloors sets the lanes' live floors to where streams start, under their
-// epochs: what raw holds already is recovery's.
-func (s *starter) raiseFloors(ctx context.Context) error {
-	for _, l := range s.p.lanes {
-		recs := make([]sdk.CoverageRecord, len(s.names))
-		for i, n := range s.names {
-			recs[i] = sdk.CoverageRecord{Stream: n.Stream, Epoch: s.epochs[n.Stream], LiveFloor: s.plan[i].Position}
-		}
-		if err := s.p.store.Record(ctx, l.Status().Name, recs); err != nil {
-			if sdk.KindOf(err) == sdk.KindFenced {
-				return s.fencedAtStart(err)
-			}
-			return fmt.Errorf("raise the live floor of lane %s: %w", l.Status().Name, err)
+// wouldOverflow reports whether a file of this size could overflow a lane. Lanes get
+// a file's records all at once, and shed what their buffers cannot take.
+func (sec *secondaries) wouldOverflow(charge int64) bool {
+	for i := range sec.cfg.Secondaries {
+		if charge > sec.cfg.Secondaries[i].buffer()/2 {
+			return true
 		}
 	}
-	return nil
+	return false
 }
 
-// settleLanes records what the lanes know, within a time that a revoke has.
-func (p *Pipeline) settleLanes(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, settleTimeout)
+const recordTimeout = 2 * time.Second
+
+// recordCoverage stores what the lanes have delivered, quickly enough for a revoke.
+func (sec *secondaries) recordCoverage(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
-	p.eachLane(func(l *lane.Lane) {
+	sec.eachLane(func(l *lane.Lane) {
 		if err := l.Settle(ctx); err != nil {
-			p.log.Debug("settle a lane", "error", err)
+			sec.log.Debug("record a lane's coverage", "error", err)
 		}
 	})
 }
 
-const settleTimeout = 2 * time.Second
-
-// drainLanes lets the lanes finish what they hold until ctx ends.
-func (p *Pipeline) drainLanes(ctx context.Context) {
-	p.eachLane(func(l *lane.Lane) {
-		if err := l.Drain(ctx); err != nil {
-			p.log.Warn("the lane's last coverage was not recorded; recovery delivers it again", "error", err)
-		}
-	})
-}
-
-// unanswered is an error if a lane ended with rows in its sink's hands: nobody
-// rebuilds those yet, so the pipeline has not caught up.
-func (p *Pipeline) unanswered() error {
-	var errs []error
-	for i, l := range p.lanes { // the first of p.stat.Secondaries, if there are any
-		s := l.Status()
-		if i < len(p.stat.Secondaries) && p.stat.Secondaries[i].Name == s.Name {
-			p.stat.Secondaries[i].Live.Unanswered = s.Unanswered
-		}
-		if s.Unanswered > 0 {
-			errs = append(errs, fmt.Errorf("secondary sink %q was sent %d rows and did not answer within shutdown_timeout; see that it answers, and run this again", s.Name, s.Unanswered))
-		}
-	}
-	return errors.Join(errs...)
-}
-
-func (p *Pipeline) eachLane(f func(*lane.Lane)) {
+func (sec *secondaries) eachLane(f func(*lane.Lane)) {
 	var wg sync.WaitGroup
-	for _, l := range p.lanes {
-		wg.Go(func() { f(l) })
+	for _, l := range sec.lanes {
+		wg.Go(func() { f(l.Lane) })
 	}
 	wg.Wait()
 }

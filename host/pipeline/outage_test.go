@@ -27,7 +27,7 @@ func (r *rig) now(script func(*fakeWriter, *sdk.Batch) bool, down bool) {
 	r.sink.writer.ses.Fail(errors.New("connection reset"))
 }
 
-// F3: another process would find the same sink, so one that is away or refuses
+// Another process would find the same sink, so one that is away or refuses
 // what it is sent is never called stuck, however little waits for it and however
 // high memory is. Once it takes writes again and answers nothing, that is a
 // standstill like any other.

@@ -1,7 +1,6 @@
 package pipeline
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -10,38 +9,75 @@ import (
 	"github.com/twg-io/twg/sdk/coverage"
 )
 
-// outbound is what is on its way to the sink. Owned by the loop.
+// outbound owns the gating sink's session and the batches that are not yet durable.
 type outbound struct {
-	ses      *session // nil: none is open
+	*env
+	budget budget
+
+	items    []*item // ordered by id
 	lastItem uint64
-	items    []*item // not final yet, by id
-	sent     map[uint64]*sending
-	lastSeq  uint64
-	unasked  unasked
-	askedAt  time.Time // of the oldest Flush that is not answered
-	fails    int
-	resumeAt time.Time // during a rewind: when it may end
+
+	ses       *session              // nil while none is open
+	sent      map[uint64]*sentBatch // by seq
+	lastSeq   uint64
+	unflushed unflushed
+	flushedAt time.Time // when the oldest unanswered Flush was sent
+	resumeAt  time.Time // the earliest end of a rewind; zero outside one
+
+	history sinkHistory
+	totals  sinkTotals
 }
 
-// sending is one batch under one seq, until each of its spans is answered.
-type sending struct {
-	it *item
-	at time.Time
-	// charge is what the budget is charged for it.
-	charge int64
+// sentBatch is one send of an item, kept until all its spans are answered.
+type sentBatch struct {
+	it     *item
+	at     time.Time
+	charge int64 // against the budget
 	spans  []sdk.Span
-	open   [][]coverage.Interval // of each span, what is not answered
+	open   [][]coverage.Interval // per span, what is unanswered
 }
 
-func (o *outbound) init() { o.sent = map[uint64]*sending{} }
+func newOutbound(e *env, b budget) *outbound {
+	return &outbound{env: e, budget: b, sent: map[uint64]*sentBatch{}, totals: sinkTotals{measured: newMeasured()}}
+}
 
-func (o *outbound) add(it *item) { o.items = append(o.items, it) }
+func (o *outbound) isOpen() bool { return o.ses != nil }
+
+func (o *outbound) isCurrent(ses *session) bool { return o.ses == ses }
+
+func (o *outbound) empty() bool { return len(o.items) == 0 }
+
+// drained reports whether a stop can stop waiting for the sink. It does not wait
+// for a session to reopen, because unanswered records are simply read again.
+func (o *outbound) drained() bool {
+	return len(o.sent) == 0 && (o.halting() || !o.isOpen() || o.empty())
+}
+
+// queued returns the bytes that no writer has taken yet.
+func (o *outbound) queued() int64 {
+	if !o.isOpen() {
+		return o.budget.Used()
+	}
+	return o.ses.waiting()
+}
+
+func (o *outbound) nextItemID() uint64 {
+	o.lastItem++
+	return o.lastItem
+}
+
+// add takes over an item and sends it.
+func (o *outbound) add(it *item) {
+	o.totals.noteArrival(it.batch)
+	o.items = append(o.items, it)
+	o.send(it)
+}
 
 func (o *outbound) remove(it *item) {
 	i, ok := slices.BinarySearchFunc(o.items, it.id, func(a *item, id uint64) int { return int(int64(a.id) - int64(id)) })
 	switch {
 	case !ok:
-	case i == 0: // almost always: there may be very many
+	case i == 0: // the common case, which must not shift a long slice
 		o.items[0] = nil
 		o.items = o.items[1:]
 	default:
@@ -49,9 +85,9 @@ func (o *outbound) remove(it *item) {
 	}
 }
 
-// send gives an item's open parts to the session; with none open it waits.
-func (p *Pipeline) send(it *item) {
-	o := &p.out
+// send queues what is left of an item. Without a session, or during a rewind, the
+// item waits for sendAll.
+func (o *outbound) send(it *item) {
 	if o.ses == nil || it.batch == nil || o.rewinding() {
 		return
 	}
@@ -59,138 +95,52 @@ func (p *Pipeline) send(it *item) {
 	for _, b := range it.compose() {
 		o.lastSeq++
 		b.Seq = o.lastSeq
-		s := &sending{it: it, at: time.Now(), charge: p.charge(b), spans: b.Spans, open: make([][]coverage.Interval, len(b.Spans))}
+		s := &sentBatch{it: it, at: time.Now(), charge: o.budget.charge(b), spans: b.Spans, open: make([][]coverage.Interval, len(b.Spans))}
 		for i, sp := range b.Spans {
 			s.open[i] = []coverage.Interval{{From: sp.From, Next: sp.Next}}
 		}
 		o.sent[b.Seq] = s
 		it.inFlight++
-		o.unasked.charge += s.charge
-		p.stat.Observed.sent(b)
+		o.unflushed.charge += s.charge
+		o.totals.measured.sent(b)
 		o.ses.push(b)
 	}
 }
 
-// sendLater sends what was retryable again, after a pause.
-func (p *Pipeline) sendLater(it *item) {
-	if p.cfg.SinkCaps.Upserts {
-		p.rewind(it)
-		return
-	}
-	it.attempts++
-	if now := time.Now(); !p.at.sinkRetry.After(now) {
-		p.at.sinkRetry = now.Add(backoff(it.attempts))
-	}
-	ses := p.out.ses
-	time.AfterFunc(backoff(it.attempts), func() {
-		p.box.post(func() {
-			if p.out.ses == ses && it.inFlight == 0 { // a newer session has sent it already
-				p.send(it)
-			}
-		})
-	})
-}
-
-// answer notes which parts a receipt answers. Each part of a span has one
-// final outcome; anything else is a protocol error, and nothing of it counts.
-func (o *outbound) answer(r sdk.Receipt, latency *Histogram) (*item, error) {
-	s := o.sent[r.Seq]
-	if s == nil {
-		return nil, protocolErrorOf("sink", "a receipt for batch %d, which is not open", r.Seq)
-	}
-	left := 0
-	for _, out := range r.Outcomes {
-		i := slices.IndexFunc(s.spans, func(sp sdk.Span) bool { return sp.Run == out.Run && sp.Stream == out.Stream })
-		if i < 0 || !isOpen(s.open[i], out.From, out.Next) {
-			return nil, protocolErrorOf("sink", "a receipt for [%d,%d) of %s in batch %d, which is not open there", out.From, out.Next, out.Stream, r.Seq)
-		}
-		if out.From < out.Next || s.spans[i].From == s.spans[i].Next {
-			s.open[i] = subtract(s.open[i], out.From, out.Next)
-		}
-	}
-	for _, l := range s.open {
-		left += len(l)
-	}
-	if left == 0 {
-		delete(o.sent, r.Seq)
-		o.unasked.answered(r.Seq, s.charge)
-		s.it.inFlight--
-		latency.observe(time.Since(s.at).Seconds())
-	}
-	return s.it, nil
-}
-
-// isOpen reports whether [from, next) lies inside one interval.
-func isOpen(in []coverage.Interval, from, next int64) bool {
-	return slices.ContainsFunc(in, func(l coverage.Interval) bool { return l.From <= from && from <= next && next <= l.Next })
-}
-
-// dropRun: nothing of the run is sent again; what nobody waits for any more
-// is released.
-func (o *outbound) dropRun(p *Pipeline, run uint64) {
+// dropRun makes sure that nothing of a run is sent again.
+func (o *outbound) dropRun(run uint64) {
 	o.items = slices.DeleteFunc(o.items, func(it *item) bool {
 		it.dropRun(run)
-		if it.inFlight > 0 || it.wanted() {
-			return false
-		}
-		p.release(it)
-		return true
+		return o.releaseIfDone(it)
 	})
 }
 
-// sessionUp sends everything that is open in a new session.
-func (p *Pipeline) sessionUp(ses *session) {
-	o := &p.out
-	p.stat.SinkReached, p.stat.SinkError, p.stat.Observed.SinkSince = true, nil, time.Time{}
-	o.ses, o.lastSeq, o.unasked, o.fails = ses, 0, unasked{first: 1}, 0
-	if len(o.items) == 0 {
-		p.flow.writesWork() // nothing is there to be written, and to prove it
+func (o *outbound) releaseIfDone(it *item) bool {
+	if it.inFlight > 0 || it.wanted() {
+		return false
 	}
-	p.sendAll()
+	o.budget.release(it)
+	return true
 }
 
-// sessionDown: whatever was not answered is open again.
-func (p *Pipeline) sessionDown(ses *session, err error) {
-	o := &p.out
-	wasOpen := o.ses == ses
-	if wasOpen {
-		p.at.sinkClosed = time.Now()
-		o.ses = nil
-		o.sent = map[uint64]*sending{}
-		o.items = slices.DeleteFunc(o.items, func(it *item) bool {
-			it.inFlight = 0
-			if it.wanted() {
-				return false
-			}
-			p.release(it)
-			return true
-		})
-	}
-	if p.stopping != nil || p.haltForRefusals(err) {
-		return
-	}
-	p.stat.SinkRestarts++
-	if wasOpen && sdk.KindOf(err) == sdk.KindFenced { // routine in a group, and no fault of the sink
-		p.log.Info("opening a new sink session", "because", err)
-		return
-	}
-	o.fails++
-	p.flow.writeFailed(err)
-	p.stat.SinkError = err
-	p.stat.Observed.SinkSince = p.flow.failingSince
-	if sdk.KindOf(err) == sdk.KindFatal {
-		p.halt(err)
-		return
-	}
-	if !logged(err) {
-		p.log.Warn("sink session failed; opening a new one", "error", err)
-	}
+// attach makes ses the current session and sends it everything outstanding.
+func (o *outbound) attach(ses *session) {
+	o.history.opened()
+	o.ses, o.lastSeq, o.unflushed = ses, 0, unflushed{first: 1}
+	o.sendAll()
 }
 
-func (it *item) span(s sdk.Stream, run uint64) int {
-	return slices.IndexFunc(it.batch.Spans, func(sp sdk.Span) bool { return sp.Run == run && sp.Stream == s })
-}
-
-func protocolErrorOf(who, format string, args ...any) error {
-	return sdk.Errorf(sdk.KindRetryable, "talk to the "+who, "the "+who+" broke the protocol: %w", fmt.Errorf(format, args...))
+// detach forgets what was sent in ses, and reports whether ses was attached at all.
+func (o *outbound) detach(ses *session, retryAt time.Time) bool {
+	o.history.retryAt = retryAt
+	if !o.isCurrent(ses) {
+		return false
+	}
+	o.history.closedAt = time.Now()
+	o.ses, o.sent = nil, map[uint64]*sentBatch{}
+	o.items = slices.DeleteFunc(o.items, func(it *item) bool {
+		it.inFlight = 0
+		return o.releaseIfDone(it)
+	})
+	return true
 }

@@ -60,7 +60,7 @@ func TestFlushPreventsDeadlock(t *testing.T) {
 	}
 }
 
-// Case 17: fewer records than a batch, then silence: max_ack_delay flushes.
+// Fewer records than a batch, then silence: max_ack_delay flushes.
 func TestAckDelayFlushes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		topic, sink := newTopic(1, 2), &fakeSink{store: newStore(), hold: true}
@@ -84,7 +84,7 @@ func TestAckDelayFlushes(t *testing.T) {
 	})
 }
 
-// INV1, INV3: the sink's session fails again and again; what was unanswered is
+// The sink's session fails again and again; what was unanswered is
 // sent again, and an idempotent sink holds it once.
 func TestSessionFailures(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -111,7 +111,7 @@ func TestSessionFailures(t *testing.T) {
 	})
 }
 
-// Case 7: one part of a batch is retryable: only that part is sent again.
+// One part of a batch is retryable: only that part is sent again.
 func TestPartialRetry(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		topic, sink := newTopic(1, 3), &fakeSink{store: newStore()}
@@ -142,7 +142,7 @@ func TestPartialRetry(t *testing.T) {
 	})
 }
 
-// Q8: a record that the gating sink rejects halts the pipeline by name, and
+// A record that the gating sink rejects halts the pipeline by name, and
 // nothing at or after it is committed.
 func TestRejectedRecordHalts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -214,7 +214,7 @@ func TestDuelHalts(t *testing.T) {
 	})
 }
 
-// Case 12: retention has removed the wanted positions.
+// Retention has removed the wanted positions.
 func TestGapPolicy(t *testing.T) {
 	for name, policy := range map[string]GapPolicy{"fail": GapFail, "continue": GapContinue} {
 		t.Run(name, func(t *testing.T) {
@@ -336,7 +336,7 @@ func TestSourceRestarts(t *testing.T) {
 	})
 }
 
-// Case 15: a stop while the sink is in backoff is prompt.
+// A stop while the sink is in backoff is prompt.
 func TestStopDuringBackoff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		topic, sink := newTopic(1, 30), &fakeSink{store: newStore()}

@@ -4,145 +4,83 @@ import (
 	"context"
 	"slices"
 	"time"
-
-	"github.com/twg-io/twg/internal/faultpoint"
-	"github.com/twg-io/twg/sdk"
-	"github.com/twg-io/twg/sdk/coverage"
 )
 
-// revoke is streams that the source must give up by a deadline. Until then
-// what is in flight of them is made durable and committed; what is not by then
-// will be read again by the next owner.
+// revoke is a set of streams that the source must give up by a deadline. Until then
+// their batches in flight are made durable and committed. The next owner reads
+// whatever is left.
 type revoke struct {
 	src      *source
-	sts      []*stream
+	streams  []*stream
 	runs     []uint64
 	deadline time.Time
 	done     chan struct{}
 }
 
-func (p *Pipeline) revoking(src *source, runs []uint64, deadline time.Time, done chan struct{}) {
+func (a *assignments) beginRevoke(src *source, runs []uint64, deadline time.Time, done chan struct{}) {
 	r := &revoke{src: src, runs: runs, deadline: deadline, done: done}
 	for _, id := range runs {
-		if st := p.byRun[id]; st != nil {
-			r.sts = append(r.sts, st)
+		if st := a.byRun[id]; st != nil {
+			r.streams = append(r.streams, st)
 		}
 	}
-	p.log.Info("streams are being revoked", "streams", len(runs))
-	p.revokes = append(p.revokes, r)
+	a.log.Info("streams are being revoked", "streams", len(runs))
+	a.revokes = append(a.revokes, r)
 	if d := time.Until(deadline); d > 0 {
-		time.AfterFunc(d, func() { p.box.post(func() {}) }) // look again then
+		time.AfterFunc(d, a.box.nudge)
 	}
 }
 
-// finishRevokes drops the streams of each revoke that is settled or out of
-// time, and lets the source's callback return.
-func (p *Pipeline) finishRevokes() {
-	p.revokes = slices.DeleteFunc(p.revokes, func(r *revoke) bool {
-		if p.src == r.src && time.Now().Before(r.deadline) && !p.settled(r.sts) {
+func (a *assignments) revoking() bool { return len(a.revokes) > 0 }
+
+// finishRevokes ends each revoke that is fully committed, out of time, or from a
+// source that is gone.
+func (a *assignments) finishRevokes() {
+	a.revokes = slices.DeleteFunc(a.revokes, func(r *revoke) bool {
+		if a.source() == r.src && time.Now().Before(r.deadline) && !a.fullyCommitted(r.streams) {
 			return false
 		}
-		for _, st := range r.sts {
-			if p.live(st) {
-				p.drop(st)
+		for _, st := range r.streams {
+			if a.isCurrent(st) {
+				a.drop(st)
 			}
 		}
-		p.goRun(func() {
-			defer close(r.done)
-			if !r.src.isOpen() {
-				return
-			}
-			ctx, cancel := context.WithTimeout(r.src.life, closeTimeout)
-			defer cancel()
-			p.settleLanes(ctx)
-			if err := r.src.reader.Drop(ctx, r.runs); err != nil {
-				p.log.Debug("drop revoked streams", "error", err)
-			}
-		})
+		a.wg.Go(func() { a.handBack(r) })
 		return true
 	})
 }
 
-// settled reports whether all that was taken of the streams is durable and
-// committed, and no commit is under way that could come after a Drop.
-func (p *Pipeline) settled(sts []*stream) bool {
-	if p.commits.busy {
+// fullyCommitted reports whether everything read from the streams is durable and
+// committed, with no commit under way that could arrive after a Drop.
+func (a *assignments) fullyCommitted(streams []*stream) bool {
+	if a.commits.busy {
 		return false
 	}
-	for _, st := range sts {
-		if s, ok := p.gate.Run(st.run); ok && !s.Settled() {
+	for _, st := range streams {
+		if s, ok := a.gate.Run(st.run); ok && !s.Settled() {
 			return false
 		}
 	}
 	return true
 }
 
-// receipt takes a sink's answer: what is durable moves the gate, what is
-// retryable is sent again, what is fenced is given up, what is rejected halts.
-func (p *Pipeline) receipt(ses *session, r sdk.Receipt) {
-	if p.out.ses != ses {
-		return // an old session: the wire has reported it as an error already
-	}
-	faultpoint.Hit("receipt")
-	it, err := p.out.answer(r, &p.stat.Observed.Latency)
-	if err != nil {
-		ses.Fail(err)
+// handBack drops the runs at the source and lets its Revoking call return.
+func (a *assignments) handBack(r *revoke) {
+	defer close(r.done)
+	if !r.src.isOpen() {
 		return
 	}
-	if slices.ContainsFunc(r.Outcomes, func(o sdk.Outcome) bool { return o.Kind == sdk.Written }) {
-		ses.Fail(protocolErrorOf("sink", "batch %d is answered as written; the sink that gates is durable", r.Seq))
-		return
-	}
-	if err := p.gate.Complete(it.id, r.Outcomes); err != nil {
-		ses.Fail(protocolErrorOf("sink", "%w", err))
-		return
-	}
-	p.answered(r.Outcomes)
-	it.inFlight++ // held while outcomes may drop runs
-	for i := range r.Outcomes {
-		p.outcome(it, &r.Outcomes[i])
-	}
-	p.offer(it, r.Outcomes)
-	it.inFlight--
-	if it.inFlight > 0 || p.stopping != nil && p.stopping.err != nil {
-		return
-	}
-	if !it.wanted() {
-		p.out.remove(it)
-		p.release(it)
-		return
-	}
-	p.sendLater(it)
-}
-
-func (p *Pipeline) outcome(it *item, o *sdk.Outcome) {
-	i := it.span(o.Stream, o.Run)
-	switch o.Kind {
-	case sdk.Durable:
-		if st := p.byRun[o.Run]; st != nil {
-			st.held.AddHeld(coverage.Interval{From: o.From, Next: o.Next})
-		}
-		p.sawDurable(it, i, it.durable(i, o.From, o.Next))
-	case sdk.Retryable:
-		p.pauseForSchema(o)
-	case sdk.Rejected:
-		p.rejected(o)
-	case sdk.Fenced:
-		st := p.byRun[o.Run]
-		it.left[i] = nil
-		if st != nil && st.epoch == it.batch.Spans[i].Epoch { // only a fence against the current epoch counts
-			p.fenced(st, o.Reason)
-		}
+	ctx, cancel := context.WithTimeout(r.src.life, closeTimeout)
+	defer cancel()
+	a.lanes.recordCoverage(ctx)
+	if err := r.src.reader.Drop(ctx, r.runs); err != nil {
+		a.log.Debug("drop revoked streams", "error", err)
 	}
 }
 
-// rejected: the gating sink refuses records for good, and with no audit sink
-// they have no other home (requirement Q8).
-func (p *Pipeline) rejected(o *sdk.Outcome) {
-	if len(o.Rejected) == 0 {
-		p.haltRecord(o.Stream, o.From, "the sink refuses it: "+o.Reason+"; repair that, or")
-		return
+// abandonRevokes unblocks the source's Revoking calls once the loop has ended.
+func (a *assignments) abandonRevokes() {
+	for _, r := range a.revokes {
+		close(r.done)
 	}
-	r := o.Rejected[0]
-	p.haltRecord(o.Stream, r.Position, "the sink refuses it: "+r.Reason+"; repair that, or")
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/twg-io/twg/host/flow"
 )
 
-// F1, F8: to catch up with a sink that is slower than the source is the usual
+// To catch up with a sink that is slower than the source is the usual
 // case, and steady: the machine settles, no state ends by its own doing, and the
 // sink is never idle. When it is over the machine goes back to normal.
 func TestCatchingUpIsNoSawtooth(t *testing.T) {

@@ -10,28 +10,27 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// session is one sink session: a queue that the loop fills (what is in it has
-// been admitted, so the budget bounds it) and one goroutine that writes it.
+// session is one session with the gating sink: a queue that the loop fills and a
+// goroutine that writes it. The queue holds admitted batches, so the budget bounds it.
 type session struct {
 	*sinksession.Session
-	id uint64
+	id                      uint64
+	charge                  func(*sdk.Batch) int64
+	wakeLoop                func()
+	wakeWriter, wakeFlusher chan struct{}
 
 	mu      sync.Mutex
 	queue   []*sdk.Batch
-	queued  int64  // what the budget is charged for queue
-	took    uint64 // the newest seq that the writer has taken
+	queued  int64  // the charge for queue
+	took    uint64 // the latest seq that the writer has taken
 	tookAt  time.Time
-	below   int64 // once queued is, the loop wants to know; 0: it does not
-	tell    func()
-	charge  func(*sdk.Batch) int64
+	below   int64 // wake the loop when queued falls below this; 0 for never
 	flushTo uint64
-	wake    chan struct{} // for the writer
-	wakeFl  chan struct{} // for the flusher
 }
 
-// newSession returns a session that nothing serves yet. tell wakes the loop.
-func newSession(id uint64, stop <-chan struct{}, charge func(*sdk.Batch) int64, tell func()) *session {
-	return &session{id: id, charge: charge, tell: tell, wake: make(chan struct{}, 1), wakeFl: make(chan struct{}, 1),
+// newSession returns a session whose writer has not started.
+func newSession(id uint64, stop <-chan struct{}, charge func(*sdk.Batch) int64, wakeLoop func()) *session {
+	return &session{id: id, charge: charge, wakeLoop: wakeLoop, wakeWriter: make(chan struct{}, 1), wakeFlusher: make(chan struct{}, 1),
 		Session: sinksession.New(stop)}
 }
 
@@ -40,22 +39,22 @@ func (s *session) push(b *sdk.Batch) {
 	s.queue = append(s.queue, b)
 	s.queued += s.charge(b)
 	s.mu.Unlock()
-	signal(s.wake)
+	signal(s.wakeWriter)
 }
 
-// waiting is what the budget is charged for what the writer has not taken yet.
+// waiting returns the charge for the batches that the writer has not taken.
 func (s *session) waiting() int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.queued
 }
 
-// blocked is how long a writer may take nothing: then the sink takes nothing,
-// and may wait for a Flush before it does.
-const blocked = 250 * time.Millisecond
+// blockedAfter is how long the writer may take nothing before the sink counts as
+// blocked, possibly waiting for a Flush.
+const blockedAfter = 250 * time.Millisecond
 
-// isBelow reports whether less than that is waiting, or the writer is blocked
-// while it should. If not, the loop is told when less is.
+// isBelow reports whether less than charge is queued, or the writer is blocked. If
+// too much is queued, the loop is woken once that changes.
 func (s *session) isBelow(charge int64) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -63,7 +62,7 @@ func (s *session) isBelow(charge int64) bool {
 		return true
 	}
 	s.below = max(charge, 0)
-	return charge > 0 && time.Since(s.tookAt) > blocked
+	return charge > 0 && time.Since(s.tookAt) > blockedAfter
 }
 
 // taken is the newest seq that the writer has taken.
@@ -77,63 +76,12 @@ func (s *session) flush(seq uint64) {
 	s.mu.Lock()
 	s.flushTo = seq
 	s.mu.Unlock()
-	signal(s.wakeFl)
-}
-
-func signal(c chan struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
-}
-
-var errStopped = sinksession.ErrStopped
-
-// runSink keeps a sink session open until ctx ends or the pipeline stops.
-// Closing it is given up when end does.
-func (p *Pipeline) runSink(ctx, end context.Context) {
-	var current *session
-	loop := sinksession.Loop{Backoff: sinksession.Backoff{Max: longestPause}, Stop: p.stopSink, OnRetry: func(err error, delay time.Duration) {
-		ses, retry := current, time.Now().Add(delay)
-		p.box.post(func() { p.at.sinkRetry = retry; p.sessionDown(ses, err) })
-	}}
-	loop.KeepOpen(ctx, func(id uint64) error {
-		current = newSession(id, p.stopSink, p.charge, func() { p.box.post(func() {}) })
-		return p.liveSession(ctx, end, current)
-	})
-}
-
-// liveSession opens a session and serves it until it fails or is stopped.
-func (p *Pipeline) liveSession(ctx, end context.Context, ses *session) error {
-	w, err := p.cfg.Gate().Open(ctx, sdk.Session{
-		ID: ses.id, Role: sdk.RoleGating, Pipeline: p.cfg.Name, Owner: p.cfg.Owner, Limits: p.cfg.Limits, Granularity: p.sinkGranularity(),
-		Report:  func(r sdk.Receipt) { p.box.post(func() { p.receipt(ses, r) }) },
-		Flushed: func(uint64) {}, // a sink that gates is durable
-		Fail:    ses.Fail,
-	})
-	if err != nil {
-		return err
-	}
-	if err := p.compare(ctx); err != nil {
-		p.closeWriter(end, w, err)
-		return err
-	}
-	p.box.post(func() { p.sessionUp(ses) })
-	return ses.Serve(ctx, func(cause error) { p.closeWriter(end, w, cause) },
-		func(ctx context.Context) { ses.write(ctx, w) },
-		func(ctx context.Context) { ses.flusher(ctx, w) })
-}
-
-// closeWriter ends a session in good order if it was stopped, else aborts it.
-func (p *Pipeline) closeWriter(end context.Context, w sdk.Writer, why error) {
-	if err := sinksession.Close(end, w, why != errStopped); err != nil && why == errStopped {
-		p.log.Warn("closing the sink", "error", err)
-	}
+	signal(s.wakeFlusher)
 }
 
 // write sends what the loop queues, in order.
 func (s *session) write(ctx context.Context, w sdk.Writer) {
-	s.WriteAll(ctx, s.wake, s.pop, func(b *sdk.Batch) error {
+	s.WriteAll(ctx, s.wakeWriter, s.pop, func(b *sdk.Batch) error {
 		faultpoint.Hit("write")
 		return w.Write(ctx, b)
 	})
@@ -151,21 +99,21 @@ func (s *session) pop() *sdk.Batch {
 	s.queue = s.queue[1:]
 	s.queued -= s.charge(b)
 	s.took, s.tookAt = b.Seq, time.Now()
-	tell := s.queued < s.below
-	if tell {
+	wake := s.queued < s.below
+	if wake {
 		s.below = 0
 	}
 	s.mu.Unlock()
-	if tell {
-		s.tell()
+	if wake {
+		s.wakeLoop()
 	}
 	return b
 }
 
-// flusher passes Flush on, beside a Write that may be blocked.
+// flusher forwards flushes on a goroutine of its own, because Write may be blocked.
 func (s *session) flusher(ctx context.Context, w sdk.Writer) {
 	f, ok := w.(sdk.Flusher)
-	for s.Wait(ctx, s.wakeFl) {
+	for s.Wait(ctx, s.wakeFlusher) {
 		s.mu.Lock()
 		seq := s.flushTo
 		s.mu.Unlock()
@@ -177,13 +125,4 @@ func (s *session) flusher(ctx context.Context, w sdk.Writer) {
 			return
 		}
 	}
-}
-
-func (p *Pipeline) sinkGranularity() sdk.Granularity {
-	for _, g := range p.cfg.TopicGranularity {
-		if g == sdk.GranularityRecord {
-			return g
-		}
-	}
-	return p.cfg.Granularity
 }

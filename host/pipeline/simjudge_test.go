@@ -11,7 +11,7 @@ import (
 )
 
 // settle is peace: with hosts of the newest configuration everything catches
-// up without help (INV4), raw first, whatever the secondaries do (INV9).
+// up without help, raw first, whatever the secondaries do.
 func (s *sim) settle() {
 	if s.isBroken() {
 		return

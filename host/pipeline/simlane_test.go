@@ -294,7 +294,7 @@ func (w *simLaneWriter) span(b *sdk.Batch, sp sdk.Span, o *sdk.Outcome) {
 }
 
 // cutPower takes power from a secondary's machine: what was not synced is gone,
-// and the lane's coverage must not have had it (INV8). The lock is held.
+// and the lane's coverage must not have had it. The lock is held.
 func (s *sim) cutPower(l *simLane) {
 	t := l.target
 	s.step("secondary's power cut", t.name, nil, int64(len(t.undo)), 0)

@@ -312,7 +312,7 @@ func (w *simWriter) parts(b *sdk.Batch, sp sdk.Span) []sdk.Outcome {
 	return out
 }
 
-// hold makes [from, next) of a stream durable, and checks INV6 and that no
+// hold makes [from, next) of a stream durable, and checks its owner and that no
 // record is passed over. The lock is held.
 func (s *sim) hold(h *simHost, b *sdk.Batch, p *simStream, from, next int64) {
 	s.step("written", h.name, p, from, next)

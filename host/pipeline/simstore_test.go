@@ -130,7 +130,7 @@ func (s *sim) void(p *simStream, v coverage.Void) {
 	p.cov.AddVoid(v)
 }
 
-// cover checks INV8 for a lane's record. The lock is held.
+// cover checks that a lane records only what its sink holds. The lock is held.
 func (s *sim) cover(who string, l *simLane, c sdk.CoverageRecord, floorBefore int64) {
 	p := s.byKey[c.Stream]
 	part := l.part(p)

@@ -13,7 +13,8 @@ import (
 // A source that opens and gives nothing before it fails again has failed since
 // the first time.
 func TestObserveSourceThatGivesNothing(t *testing.T) {
-	following(t, func(*Config, *fakeTopic, *fakeSink) {}, func(p *Pipeline, topic *fakeTopic, _ *fakeSink) {
+	var src *fakeSource
+	following(t, func(c *Config, _ *fakeTopic, _ *fakeSink) { src = c.Source.(*fakeSource) }, func(p *Pipeline, topic *fakeTopic, _ *fakeSink) {
 		for _, c := range []struct {
 			what  string
 			after time.Duration
@@ -31,7 +32,7 @@ func TestObserveSourceThatGivesNothing(t *testing.T) {
 			topic.mu.Unlock()
 			time.Sleep(c.after)
 			p.Status() // as whoever asks for its health does
-			p.cfg.Source.(*fakeSource).reader().ev.Fail(errors.New("it broke"))
+			src.reader().ev.Fail(errors.New("it broke"))
 			synctest.Wait()
 			if got := time.Since(p.Status().Observed.SourceSince); got != c.want {
 				t.Errorf("%s: failing for %s, want %s", c.what, got, c.want)

@@ -68,7 +68,7 @@ func (s *wideSource) batch(sts []sdk.Start, at int64) *sdk.Batch {
 	return b
 }
 
-// INV5 where frames have many spans and little else: what the budget is charged
+// The memory bound where frames have many spans and little else: what the budget is charged
 // has to be what the heap holds.
 func TestManySpansStayWithinTheBudget(t *testing.T) {
 	const budget = 32 << 20

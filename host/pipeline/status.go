@@ -1,20 +1,17 @@
 package pipeline
 
 import (
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/twg-io/twg/host/lane"
 	"github.com/twg-io/twg/host/recovery"
-	"github.com/twg-io/twg/sdk"
 )
 
-// Status is where a pipeline stands.
+// Status is a snapshot of a pipeline.
 type Status struct {
 	Records int64 // made durable by this run, as the sink answered
 	Bytes   int64 // their frames, in proportion
-	// FirstRecord is when the first record came, LastDurable when the newest
+	// FirstRecord is when the first record arrived, LastDurable when the latest
 	// receipt did.
 	FirstRecord    time.Time
 	LastDurable    time.Time
@@ -35,7 +32,39 @@ type Status struct {
 	Waits []Wait
 }
 
-// SecondaryStatus is where a secondary stands.
+// Observed is the part of a Status that only health checks and metrics use. A time
+// is zero when its condition does not hold.
+type Observed struct {
+	Stopping bool
+	// SourceError is why the source last failed, until it is seen to work again.
+	// SourceSince is the first failure in that series.
+	SourceOpen  bool
+	SourceError error
+	SourceSince time.Time
+	// Pending and Absent say which topics cannot be read, if any, and why. A source
+	// whose servers do not answer lists all its topics.
+	Pending, Absent           string
+	PendingSince, AbsentSince time.Time
+	// Idle says which assigned streams are not being read, if any, and why.
+	// IdleSince is when the first of them became idle.
+	Idle      string
+	IdleSince time.Time
+	// SinkSince is when writes began to fail, while there is a SinkError.
+	SinkSince time.Time
+	// Batches counts those that are not yet fully durable. Oldest is when the first
+	// of them arrived.
+	Batches int
+	Oldest  time.Time
+	// Uncommitted is when a durable position began to wait for its commit.
+	Uncommitted             time.Time
+	Commits, CommitFailures int64
+	CommitError             error
+	CommitSince             time.Time
+	// Measured describes the gating sink.
+	Measured
+}
+
+// SecondaryStatus describes one secondary.
 type SecondaryStatus struct {
 	Name string
 	// Live is the live lane, Measured what it was sent; the zero values in a
@@ -47,45 +76,14 @@ type SecondaryStatus struct {
 	Backlog recovery.Backlog
 }
 
-// Backlog is what recovery has left to do of all secondaries, and of each. Of a
-// host that does not recover it is all zeros, and Backlog.At says so.
+// Backlog is what recovery has left to do, in total and per secondary. On a host
+// that does not recover it is all zeros, including Backlog.At.
 func (s Status) Backlog() recovery.Total {
 	sinks := make([]recovery.SinkBacklog, len(s.Secondaries))
 	for i, x := range s.Secondaries {
 		sinks[i] = recovery.SinkBacklog{Lane: x.Name, Backlog: x.Backlog}
 	}
 	return recovery.Sum(sinks)
-}
-
-// StreamStatus is where one stream stands.
-type StreamStatus struct {
-	Stream    sdk.Stream
-	Committed int64 // sdk.NoPosition: nothing yet
-	Began     int64 // where reading began; like the next two, sdk.NoPosition: it has not
-	Frontier  int64
-	Tail      int64
-	End       int64 // -1: not known
-	// LagAge is how long the oldest record that is not committed has been there;
-	// negative: not known. Holes are gaps in what the sink holds.
-	LagAge time.Duration
-	Holes  int
-}
-
-// Lag is what is not committed yet, as far as the end is known.
-func (s StreamStatus) Lag() int64 {
-	if s.End < 0 {
-		return 0
-	}
-	return max(s.End-s.settled(), 0)
-}
-
-// settled is below what is left to do. Before the first commit that is where
-// reading began: what a source had lost by then is no lag.
-func (s StreamStatus) settled() int64 {
-	if s.Committed < 0 {
-		return max(s.Began, 0)
-	}
-	return s.Committed
 }
 
 // Status may be called at any time, from any goroutine, once Run has begun.
@@ -96,100 +94,18 @@ func (p *Pipeline) Status() Status {
 	case s := <-reply:
 		return s
 	case <-p.done:
-		return p.stat // the loop is over: nobody writes it any more
+		return p.final // the loop has ended, so this no longer changes
 	}
 }
 
+// snapshot has each owner fill in its part of the status.
 func (p *Pipeline) snapshot() Status {
-	p.stat.InFlight = p.flow.adm.Frames()
-	p.stat.Flow = p.flow.status()
-	p.stat.SinkOpen = p.out.ses != nil
-	p.stat.Streams = nil
-	p.stat.Secondaries = p.secondaries()
-	p.observe()
-	p.stat.Waits = p.waits()
-	now, waiting := time.Now(), p.oldestWaiting()
-	for _, st := range p.streams {
-		s := StreamStatus{Stream: st.key, Committed: st.committed(), Began: st.began, Frontier: sdk.NoPosition, Tail: sdk.NoPosition, End: st.end}
-		if g, ok := p.gate.Run(st.run); ok {
-			s.Committed, s.Frontier, s.Tail = g.Committed, g.Frontier, g.Tail
-		}
-		s.LagAge, s.Holes = st.lagAge(now, s.settled(), waiting[st.run]), st.holes()
-		if s.End >= 0 { // the source tells the end only now and then
-			s.End = max(s.End, s.Tail, s.Committed)
-		}
-		p.stat.Streams = append(p.stat.Streams, s)
-	}
-	slices.SortFunc(p.stat.Streams, func(a, b StreamStatus) int {
-		if c := strings.Compare(a.Stream.Topic, b.Stream.Topic); c != 0 {
-			return c
-		}
-		return int(a.Stream.Partition) - int(b.Stream.Partition)
-	})
-	return p.stat
-}
-
-func (p *Pipeline) sawFirstRecord(it *item) {
-	if p.stat.FirstRecord.IsZero() && it.batch.Frame.NumRecords() > 0 {
-		p.stat.FirstRecord = time.Now()
-	}
-}
-
-func (p *Pipeline) sawDurable(it *item, _ int, rows int) {
-	p.stat.LastDurable = time.Now()
-	p.stat.Records += int64(rows)
-	if n := it.batch.Frame.NumRecords(); n > 0 {
-		p.stat.Bytes += it.batch.Bytes() * int64(rows) / int64(n)
-	}
-}
-
-// allReceived reports whether everything up to the targets has come from the
-// source.
-func (p *Pipeline) allReceived() bool {
-	for _, st := range p.streams {
-		s, ok := p.gate.Run(st.run)
-		if !ok || !st.ended && (st.target < 0 || s.Tail < st.target) {
-			return false
-		}
-	}
-	return len(p.streams) > 0 || p.topics.nothingThere()
-}
-
-// caughtUp reports whether everything that the streams had when they were
-// first asked about is durable and committed.
-func (p *Pipeline) caughtUp() bool {
-	if !p.allReceived() || p.commits.busy {
-		return false
-	}
-	for _, st := range p.streams {
-		s, _ := p.gate.Run(st.run)
-		want := st.target
-		if st.ended {
-			want = s.Tail
-		}
-		// A committed position above the frontier is not ours, or is about to be
-		// rewound.
-		if s.Frontier < want || s.Committed < want || s.Committed > s.Frontier {
-			return false
-		}
-	}
-	return true
-}
-
-func (p *Pipeline) secondaries() []SecondaryStatus {
-	out := make([]SecondaryStatus, len(p.cfg.Secondaries))
-	for i, s := range p.cfg.Secondaries {
-		out[i].Name = s.Name
-		if i < len(p.lanes) {
-			out[i].Live, out[i].Measured = p.lanes[i].Status(), p.meters[i].read()
-		}
-	}
-	for i, w := range p.workers {
-		for k := range out {
-			if out[k].Name == p.workerNames[i] {
-				out[k].Backlog = w.Backlog()
-			}
-		}
-	}
-	return out
+	s := Status{Alarms: p.alarms, InFlight: p.health.budget.Frames(), Flow: p.health.status(), Secondaries: p.secondaries.status()}
+	s.Observed.Stopping = p.stopping()
+	p.in.report(&s, p.assigned.count() > 0)
+	p.assigned.report(&s, p.out.oldestTimestamps(p.assigned.runCount()))
+	p.out.report(&s)
+	p.commits.report(&s.Observed)
+	s.Waits = p.waits(&s)
+	return s
 }

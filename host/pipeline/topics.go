@@ -3,6 +3,7 @@ package pipeline
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"strings"
 	"time"
@@ -10,44 +11,41 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// ErrTopicsAbsent is in the chain of the error of a run that was to end once
-// it has caught up, and cannot, because a topic is not there. Everything else
-// is durable and committed.
-var ErrTopicsAbsent = errors.New("not everything that is to be read is there")
+// ErrTopicsAbsent means that a run with UntilCaughtUp could not catch up because a
+// topic is missing. Everything else is durable and committed.
+var ErrTopicsAbsent = errors.New("some topics are missing")
 
-// absentGrace is how long topics must have been absent before such a run gives
+// absentGrace is how long topics must have been absent before UntilCaughtUp gives
 // up on them: a broker may not know yet of a topic that was just created.
 const absentGrace = 2 * time.Second
 
-// topics is what the source says about the topics that it is to read. Owned by
-// the loop. The zero value: it has not said anything.
+// topics holds the source's latest report on the topics it should read.
 type topics struct {
 	list []sdk.Topic
-	// since is when the first of those that are absent now was found to be;
-	// zero: none is.
-	since time.Time
-	// pendingSince is the same for those that are pending, and not in part only:
-	// of those the other part is read elsewhere.
-	pendingSince time.Time
-	// said is what was logged last about what is waited for.
-	said string
+	// absentSince and pendingSince are zero while no topic is in that state. A topic
+	// that is only partly pending does not count: another host reads that part.
+	absentSince, pendingSince time.Time
+	lastLogged                string
 }
 
-func (t *topics) see(list []sdk.Topic) {
+func (t *topics) update(list []sdk.Topic) {
 	t.list = list
-	date(&t.since, t.any(sdk.TopicAbsent))
-	date(&t.pendingSince, slices.ContainsFunc(list, t.isPending))
+	trackSince(&t.absentSince, t.any(sdk.TopicAbsent))
+	trackSince(&t.pendingSince, slices.ContainsFunc(list, t.isPending))
 }
 
-// isPending reports whether nothing of the topic can be read, but soon.
+// isPending reports whether none of the topic is readable yet.
 func (t *topics) isPending(x sdk.Topic) bool {
 	return x.Presence == sdk.TopicPending &&
 		!slices.ContainsFunc(t.list, func(y sdk.Topic) bool { return y.Name == x.Name && y.Presence == sdk.TopicThere })
 }
 
-func date(since *time.Time, any bool) {
+func isAbsent(x sdk.Topic) bool { return x.Presence == sdk.TopicAbsent }
+
+// trackSince keeps since at the time a condition became true, or zero while it is false.
+func trackSince(since *time.Time, condition bool) {
 	switch {
-	case !any:
+	case !condition:
 		*since = time.Time{}
 	case since.IsZero():
 		*since = time.Now()
@@ -58,12 +56,26 @@ func (t *topics) any(p sdk.Presence) bool {
 	return slices.ContainsFunc(t.list, func(x sdk.Topic) bool { return x.Presence == p })
 }
 
-// nothingThere reports whether no stream is to be expected.
-func (t *topics) nothingThere() bool {
+// noneReadable reports whether no stream can be expected.
+func (t *topics) noneReadable() bool {
 	return len(t.list) > 0 && !t.any(sdk.TopicThere)
 }
 
-// pending is what is waited for; empty: nothing.
+// doneWaiting reports whether a run that has caught up with its streams may end,
+// and with which error.
+func (t *topics) doneWaiting(log *slog.Logger) (bool, error) {
+	if wait := t.pending(); wait != "" {
+		if wait != t.lastLogged {
+			log.Info("caught up with what this host has; waiting for the rest", "for", wait)
+		}
+		t.lastLogged = wait
+		return false, nil
+	}
+	err := t.absent()
+	return err == nil || time.Since(t.absentSince) >= absentGrace, err
+}
+
+// pending lists the topics that are being waited for, if any.
 func (t *topics) pending() string {
 	var parts []string
 	for _, x := range t.list {
@@ -74,7 +86,7 @@ func (t *topics) pending() string {
 	return strings.Join(parts, "; ")
 }
 
-// absent is why the run cannot catch up, or nil.
+// absent returns an error that names the missing topics, or nil.
 func (t *topics) absent() error {
 	var parts []string
 	for _, x := range t.list {
@@ -88,21 +100,23 @@ func (t *topics) absent() error {
 	return fmt.Errorf("%w: %s", ErrTopicsAbsent, strings.Join(parts, "; "))
 }
 
-// endIfCaughtUp ends a run that is to end once it has caught up. While a topic
-// is only about to be readable that is not so; if one is absent, the run ends
-// with the reason, but not before the rest is done.
-func (p *Pipeline) endIfCaughtUp() {
-	if !p.cfg.UntilCaughtUp || p.stopping != nil || !p.caughtUp() {
-		return
-	}
-	if wait := p.topics.pending(); wait != "" {
-		if wait != p.topics.said {
-			p.log.Info("caught up with what this host has; waiting for the rest", "for", wait)
+// maxTopicsListed bounds how many topics a status names.
+const maxTopicsListed = 5
+
+// describe lists the matching topics and why they cannot be read.
+func (t *topics) describe(matches func(sdk.Topic) bool) string {
+	var parts []string
+	n := 0
+	for _, x := range t.list {
+		if !matches(x) {
+			continue
 		}
-		p.topics.said = wait
-		return
+		if n++; n <= maxTopicsListed {
+			parts = append(parts, fmt.Sprintf("topic %q cannot be read: %s", x.Name, x.Reason))
+		}
 	}
-	if err := p.topics.absent(); err == nil || time.Since(p.topics.since) >= absentGrace {
-		p.stop(err)
+	if n > maxTopicsListed {
+		parts = append(parts, fmt.Sprintf("and %d more", n-maxTopicsListed))
 	}
+	return strings.Join(parts, "; ")
 }

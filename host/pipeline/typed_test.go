@@ -34,8 +34,8 @@ func TestTypedTableThatRefusesRowsCostsOneResend(t *testing.T) {
 		}
 		table.want(t, part(0), 0, 3000)
 		wantTotals(t, tables, 30)
-		if table.batch > 1100 || !p.flow.failed.IsZero() {
-			t.Errorf("%d writes for 1,000 batches; one counted as failed at %v", table.batch, p.flow.failed)
+		if table.batch > 1100 || !p.health.writes.lastFailure.IsZero() {
+			t.Errorf("%d writes for 1,000 batches; one counted as failed at %v", table.batch, p.health.writes.lastFailure)
 		}
 	})
 }

@@ -198,12 +198,14 @@ func behindRaw(topic *fakeTopic, raw *fakeRaw, table *fakeTable, tables *typed.T
 func launch(t *testing.T, c Config) (p *Pipeline, stop func()) {
 	p = New(c)
 	ctx, cancel := context.WithCancel(t.Context())
+	done := make(chan struct{})
 	go func() {
+		defer close(done)
 		if err := p.Run(ctx); err != nil {
 			t.Error(err)
 		}
 	}()
-	stop = func() { cancel(); <-p.done }
+	stop = func() { cancel(); <-done }
 	t.Cleanup(stop)
 	return p, stop
 }

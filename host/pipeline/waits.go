@@ -2,9 +2,11 @@ package pipeline
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
+	"github.com/twg-io/twg/host/typed"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -18,7 +20,7 @@ const (
 	PartRecovery Part = "recovery"
 )
 
-// Wait is why a part of the pipeline stands still, as far as the host can tell.
+// Wait is why a part of the pipeline is not making progress, as far as the host can tell.
 type Wait struct {
 	Part Part
 	// Lane names a secondary; it is empty on the gating path.
@@ -26,135 +28,135 @@ type Wait struct {
 	Reason string
 	// Until is the end of the wait or the next attempt; zero if it is not known.
 	Since, Until time.Time
-	// Vague: if the part's plugin gives a reason, that is the better one.
+	// Vague means that a reason from the part's plugin, if any, is more precise.
 	Vague bool
-	// Routine: it is how the pipeline works, and not worth a line in the log.
+	// Routine marks normal operation, which is not worth logging.
 	Routine bool
 }
 
-// moments date the waits. Owned by the loop.
-type moments struct {
-	began       time.Time
-	dropped     time.Time // when an assignment last ended
-	sourceRetry time.Time
-	sinkClosed  time.Time
-	sinkRetry   time.Time
-}
-
-// waits lists at most one wait for each part. It follows observe.
-func (p *Pipeline) waits() []Wait {
+// waits lists at most one wait per part, given the rest of the status.
+func (p *Pipeline) waits(s *Status) []Wait {
 	var all []Wait
 	if p.cfg.Role != RoleRecovery {
-		source, sink := p.commitWait(), cmp.Or(schemaWait(p.cfg.Tables, ""), p.sinkWait())
-		if p.stopping == nil {
-			source = cmp.Or(p.openingWait(), p.streamsWait(), source, p.budgetWait())
+		source, sink := p.commits.wait(), cmp.Or(schemaWait(p.cfg.Tables, ""), p.out.wait(s, p.fileAge()))
+		if !p.stopping() {
+			source = cmp.Or(p.in.wait(s), p.streamsWait(s), source, p.health.wait(s))
 		}
 		source.Part, sink.Part = PartSource, PartSink
 		all = append(all, source, sink)
 	}
-	return slices.DeleteFunc(append(all, p.secondaryWaits()...), func(w Wait) bool { return w.Reason == "" })
+	return slices.DeleteFunc(append(all, p.secondaries.waits()...), func(w Wait) bool { return w.Reason == "" })
 }
 
-func (p *Pipeline) openingWait() Wait {
-	switch o := &p.stat.Observed; {
-	case o.SourceError != nil:
-		return Wait{Reason: "reopening after: " + o.SourceError.Error(), Since: o.SourceSince, Until: p.at.sourceRetry, Vague: true}
-	case !o.SourceOpen:
-		return Wait{Reason: "the source is still opening", Since: p.at.began, Vague: true}
-	}
-	return Wait{}
-}
-
-func (p *Pipeline) streamsWait() Wait {
-	switch o := &p.stat.Observed; {
+func (p *Pipeline) streamsWait(s *Status) Wait {
+	switch o := &s.Observed; {
 	case o.Pending != "":
 		return Wait{Reason: o.Pending, Since: o.PendingSince, Vague: true}
 	case o.Absent != "":
 		return Wait{Reason: o.Absent, Since: o.AbsentSince}
 	case o.Idle != "":
 		return Wait{Reason: o.Idle, Since: o.IdleSince, Vague: true}
-	case p.cfg.UntilCaughtUp && p.caughtUp() && p.topics.pending() != "":
-		return Wait{Reason: p.topics.pending(), Since: latest(p.at.began, p.stat.LastDurable), Vague: true}
-	case len(p.streams) == 0:
-		return Wait{Reason: p.unassigned(), Since: latest(p.at.began, p.at.dropped), Vague: true}
+	case p.cfg.UntilCaughtUp && p.caughtUp() && p.in.topics.pending() != "":
+		return Wait{Reason: p.in.topics.pending(), Since: latest(p.created, s.LastDurable), Vague: true}
+	case p.assigned.count() == 0:
+		return p.assigned.emptyWait()
 	}
 	return Wait{}
 }
 
-func (p *Pipeline) unassigned() string {
-	if p.cfg.SourceCaps.Position == sdk.PositionBroker {
-		return "the group has assigned no stream to this host"
+func (a *assignments) emptyWait() Wait {
+	reason := "the source has found nothing to read"
+	if a.cfg.SourceCaps.Position == sdk.PositionBroker {
+		reason = "the group has assigned no stream to this host"
 	}
-	return "the source has found nothing to read"
+	return Wait{Reason: reason, Since: latest(a.created, a.droppedAt), Vague: true}
 }
 
-func (p *Pipeline) commitWait() Wait {
-	switch o := &p.stat.Observed; {
-	case p.commits.since.IsZero():
+func (in *inbound) wait(s *Status) Wait {
+	switch o := &s.Observed; {
+	case o.SourceError != nil:
+		return Wait{Reason: "reopening after: " + o.SourceError.Error(), Since: o.SourceSince, Until: in.retryAt, Vague: true}
+	case !o.SourceOpen:
+		return Wait{Reason: "the source is still opening", Since: in.created, Vague: true}
+	}
+	return Wait{}
+}
+
+func (cm *committer) wait() Wait {
+	switch {
+	case cm.since.IsZero():
 		return Wait{}
-	case o.CommitError != nil:
-		return Wait{Reason: "committing again after: " + o.CommitError.Error(), Since: o.CommitSince, Until: p.commits.retry}
+	case cm.stats.err != nil:
+		return Wait{Reason: "committing again after: " + cm.stats.err.Error(), Since: cm.stats.failingSince, Until: cm.retry}
 	}
-	return Wait{Reason: "a commit has not been answered", Since: p.commits.since, Vague: true}
+	return Wait{Reason: "a commit has not been answered", Since: cm.since, Vague: true}
 }
 
-func (p *Pipeline) budgetWait() Wait {
-	since := latest(p.at.began, p.stat.Observed.Oldest, p.stat.LastDurable)
-	switch adm := p.flow.adm; {
-	case p.flow.pressure.Paused() && p.flow.memory() >= p.cfg.FlowControl.Pressure.MemoryDegraded:
+func (h *health) wait(s *Status) Wait {
+	since := latest(h.created, s.Observed.Oldest, s.LastDurable)
+	switch {
+	case h.pressure.Paused() && h.memory() >= h.cfg.FlowControl.Pressure.MemoryDegraded:
 		return Wait{Reason: "reading is paused because memory is near its limit (memory_limit, or the container's)", Since: since}
-	case p.flow.pressure.Paused() || len(p.out.items) > 0 && adm.Credit() <= 0:
+	case h.pressure.Paused() || s.Observed.Batches > 0 && h.budget.Credit() <= 0:
 		return Wait{Reason: "memory_budget is used up by records that the sink has not confirmed", Since: since}
 	}
 	return Wait{}
 }
 
-func (p *Pipeline) sinkWait() Wait {
-	switch o := &p.stat.Observed; {
-	case p.stopping != nil && len(p.out.sent) == 0:
+func (o *outbound) wait(s *Status, fileAge time.Duration) Wait {
+	switch {
+	case o.stopping() && len(o.sent) == 0:
 		return Wait{}
-	case p.stat.SinkError != nil:
-		return Wait{Reason: "reopening after: " + p.stat.SinkError.Error(), Since: o.SinkSince, Until: p.at.sinkRetry, Vague: true}
-	case p.out.ses == nil:
-		return Wait{Reason: "the sink is still opening", Since: latest(p.at.began, p.at.sinkClosed), Vague: true}
-	case len(p.out.items) == 0:
+	case s.SinkError != nil:
+		return Wait{Reason: "reopening after: " + s.SinkError.Error(), Since: s.Observed.SinkSince, Until: o.history.retryAt, Vague: true}
+	case o.ses == nil:
+		return Wait{Reason: "the sink is still opening", Since: latest(o.created, o.history.closedAt), Vague: true}
+	case len(o.items) == 0:
 		return Wait{}
-	case p.flow.failing != nil && p.out.items[0].attempts > 0:
-		return Wait{Reason: p.flow.failing.Error(), Since: p.flow.failingSince, Until: p.at.sinkRetry, Vague: true}
+	case s.Flow.WriteError != nil && o.items[0].attempts > 0:
+		return Wait{Reason: s.Flow.WriteError.Error(), Since: s.Flow.WriteFailing, Until: o.history.retryAt, Vague: true}
 	}
-	return p.receiptWait()
+	return o.receiptWait(s, fileAge)
 }
 
 // receiptWait tells a sink that is filling a file from one that owes an answer.
-func (p *Pipeline) receiptWait() Wait {
-	w := Wait{Reason: "the sink has not confirmed what it was sent", Since: latest(p.stat.Observed.Oldest, p.stat.LastDurable), Vague: true}
+func (o *outbound) receiptWait(s *Status, fileAge time.Duration) Wait {
+	w := Wait{Reason: "the sink has not confirmed what it was sent", Since: latest(s.Observed.Oldest, s.LastDurable), Vague: true}
 	switch {
-	case !p.cfg.SinkCaps.HoldsUntilClose:
-	case p.out.owesFlush():
-		w.Since = latest(w.Since, p.out.askedAt)
+	case !o.cfg.SinkCaps.HoldsUntilClose:
+	case o.flushPending():
+		w.Since = latest(w.Since, o.flushedAt)
 	default:
 		w.Reason, w.Routine = "records become durable when the sink completes its file", true
-		w.Until = p.out.oldestUnasked().Add(cmp.Or(p.fileAge(), p.cfg.MaxAckDelay))
+		w.Until = o.oldestUnflushed().Add(cmp.Or(fileAge, o.cfg.MaxAckDelay))
 	}
 	return w
 }
 
-func (p *Pipeline) secondaryWaits() (all []Wait) {
-	for i, l := range p.lanes {
-		if s := l.Status(); !s.Open && s.Err != nil && p.stopping == nil {
+func (sec *secondaries) waits() (all []Wait) {
+	for i, l := range sec.lanes {
+		if s := l.Status(); !s.Open && s.Err != nil && !sec.stopping() {
 			all = append(all, Wait{Part: PartSink, Lane: s.Name, Reason: "reopening after: " + s.Err.Error(), Since: s.Failing, Until: s.Retry, Vague: true})
 		} else {
-			all = append(all, schemaWait(p.cfg.Secondaries[i].Tables, s.Name))
+			all = append(all, schemaWait(sec.cfg.Secondaries[i].Tables, s.Name))
 		}
 	}
-	for _, s := range p.cfg.Secondaries[len(p.lanes):] { // of a host that only recovers
+	for _, s := range sec.cfg.Secondaries[len(sec.lanes):] { // a host that only recovers has no lanes
 		all = append(all, schemaWait(s.Tables, s.Name))
 	}
-	for i, worker := range p.workers {
+	for _, worker := range sec.workers {
 		w := worker.Waiting()
-		all = append(all, Wait{Part: PartRecovery, Lane: p.workerNames[i], Reason: w.Reason, Since: w.Since, Until: w.Until})
+		all = append(all, Wait{Part: PartRecovery, Lane: worker.lane, Reason: w.Reason, Since: w.Since, Until: w.Until})
 	}
 	return all
+}
+
+// schemaWait is the longest wait of a sink's streams for a schema.
+func schemaWait(t *typed.Tables, lane string) Wait {
+	if f := t.LongestWait(); f != nil {
+		return Wait{Part: PartSink, Lane: lane, Reason: fmt.Sprintf("%s is %v", f.Stream, f), Since: f.Since}
+	}
+	return Wait{}
 }
 
 func latest(times ...time.Time) time.Time { return slices.MaxFunc(times, time.Time.Compare) }

@@ -88,9 +88,10 @@ func TestAPipelineThatHasCaughtUpDoesNotWait(t *testing.T) {
 }
 
 func TestAnOutdatedEndIsNotBelowWhatIsCommitted(t *testing.T) {
-	following(t, func(*Config, *fakeTopic, *fakeSink) {}, func(p *Pipeline, _ *fakeTopic, _ *fakeSink) {
+	var src *fakeSource
+	following(t, func(c *Config, _ *fakeTopic, _ *fakeSink) { src = c.Source.(*fakeSource) }, func(p *Pipeline, _ *fakeTopic, _ *fakeSink) {
 		synctest.Wait()
-		r := p.cfg.Source.(*fakeSource).reader()
+		r := src.reader()
 		r.ev.Lag([]sdk.Lag{{Stream: part(0), Run: r.runOf(part(0)), End: 12}})
 		if s := p.Status().Streams[0]; s.Committed != 30 || s.End != 30 {
 			t.Errorf("%+v", s)

@@ -11,90 +11,90 @@ import (
 	"github.com/twg-io/twg/host/flow"
 )
 
-// ErrHung: the loop gives no sign of life any more. That is a bug of twg, and
-// only another process does better.
+// ErrHung means that the loop has stopped responding. That is a bug in twg, and only
+// restarting the process helps.
 var ErrHung = errors.New("the pipeline's loop hangs")
 
-// watchdog looks at the loop from outside of it. The loop looks for everything
-// else that may be stuck, and falls silent with it.
+// watchdog watches the loop from outside. All other health checks run on the loop,
+// and would hang with it.
 type watchdog struct {
-	beats  atomic.Uint64 // of the loop: what was posted and is done
-	leave  atomic.Int64  // how much longer than usual it may be silent
-	level  atomic.Uint32 // flow.Level
-	silent atomic.Int64
+	*env
+	allowance atomic.Int64  // how much longer than usual the loop may be silent
+	level     atomic.Uint32 // a flow.Level
+	silent    atomic.Int64  // a time.Duration
 }
 
-// Hang is how sure the watchdog is that the loop hangs, and how long that has
-// given no sign of life. Any goroutine may ask: the loop is not asked.
+// Hang returns how sure the watchdog is that the loop hangs, and how long the loop has
+// been silent. It does not involve the loop and is safe to call from any goroutine.
 func (p *Pipeline) Hang() (flow.Level, time.Duration) {
-	return flow.Level(p.dog.level.Load()), time.Duration(p.dog.silent.Load())
+	return flow.Level(p.watchdog.level.Load()), time.Duration(p.watchdog.silent.Load())
 }
 
-// closingLeave is for what a lane records at its end: one call of the store may
-// be waited for while another one has begun.
-const closingLeave = time.Minute
+// closingAllowance covers a lane's last call to the store, which may have to wait for
+// an earlier one.
+const closingAllowance = time.Minute
 
-// giveLeave: the loop is about to close what is open, which takes its time.
-func (p *Pipeline) giveLeave() { p.dog.leave.Store(int64(p.cfg.ShutdownTimeout + closingLeave)) }
+// allowForClosing gives the loop time to close the plugins.
+func (w *watchdog) allowForClosing() {
+	w.allowance.Store(int64(w.cfg.ShutdownTimeout + closingAllowance))
+}
 
-// watchLoop starts the watchdog, if somebody wants to know. The returned
-// function ends it and waits.
-func (p *Pipeline) watchLoop() (stop func()) {
-	if p.cfg.FlowControl.Hung == nil {
+// start starts the watchdog if Hung is set. stop ends it and waits.
+func (w *watchdog) start() (stop func()) {
+	if w.cfg.FlowControl.Hung == nil {
 		return func() {}
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
-	said := make(chan func(), int(flow.Hopeless)+1)
-	wg.Go(func() { defer close(said); p.watch(ctx, said) })
+	logs := make(chan func(), int(flow.Hopeless)+1)
+	wg.Go(func() { defer close(logs); w.watch(ctx, logs) })
 	wg.Go(func() {
-		for say := range said {
-			say()
+		for write := range logs {
+			write()
 		}
 	})
 	return func() { cancel(); wg.Wait() }
 }
 
-// watch looks at the loop until ctx ends. It never waits for a log line to be
-// written, and says it in said: a log that nobody reads any more may be what
-// the loop hangs in.
-func (p *Pipeline) watch(ctx context.Context, said chan<- func()) {
-	h, before := flow.NewHang(p.cfg.FlowControl.Hang), flow.Moving
-	var asked uint64 // the loop is asked for a sign of life once at a time
+// watch checks the loop until ctx ends. It leaves logging to another goroutine,
+// because a blocked log may be the very reason why the loop hangs.
+func (w *watchdog) watch(ctx context.Context, logs chan<- func()) {
+	h, before := flow.NewHang(w.cfg.FlowControl.Hang), flow.Moving
+	var asked uint64 // at most one probe is outstanding
 	pending := false
 	for pause(ctx, flow.HangLook) {
-		beats := p.dog.beats.Load()
+		beats := w.box.served.Load()
 		if pending = pending && beats == asked; !pending {
 			asked, pending = beats, true
-			p.box.post(func() {})
+			w.box.nudge()
 		}
 		silent := h.Silent()
-		level := h.Look(time.Now(), beats, time.Duration(p.dog.leave.Load()))
-		p.dog.level.Store(uint32(level))
-		p.dog.silent.Store(int64(h.Silent()))
+		level := h.Look(time.Now(), beats, time.Duration(w.allowance.Load()))
+		w.level.Store(uint32(level))
+		w.silent.Store(int64(h.Silent()))
 		if level == before {
 			continue
 		}
 		before, silent = level, max(silent, h.Silent())
 		if level == flow.Hopeless {
-			p.cfg.FlowControl.Hung(fmt.Errorf("%w: it has given no sign of life for %s", ErrHung, silent.Round(time.Second)))
+			w.cfg.FlowControl.Hung(fmt.Errorf("%w: it has given no sign of life for %s", ErrHung, silent.Round(time.Second)))
 			continue
 		}
 		select {
-		case said <- func() { p.sayHang(level, silent) }:
-		default: // nobody gets to write the ones before
+		case logs <- func() { w.logHang(level, silent) }:
+		default: // the log is still blocked on earlier lines
 		}
 	}
 }
 
-func (p *Pipeline) sayHang(level flow.Level, silent time.Duration) {
+func (w *watchdog) logHang(level flow.Level, silent time.Duration) {
 	silent = silent.Round(time.Second)
 	switch level {
 	case flow.Moving:
-		p.log.Warn("the loop goes on", "after", silent)
+		w.log.Warn("the loop is responding again", "after", silent)
 	case flow.Suspected:
-		p.log.Warn("the loop gives no sign of life", "for", silent)
+		w.log.Warn("the loop gives no sign of life", "for", silent)
 	case flow.Unhealthy:
-		p.log.Error("the loop seems to hang; if it stays so the process ends itself", "for", silent, "ends after", p.cfg.FlowControl.Hang.Exit)
+		w.log.Error("the loop seems to hang; the process will exit unless it recovers", "for", silent, "ends after", w.cfg.FlowControl.Hang.Exit)
 	}
 }

@@ -105,7 +105,7 @@ func TestHungLoopEnds(t *testing.T) {
 		}
 		goOn()
 		r.pass(2 * flow.HangLook)
-		if got, silent := r.p.Hang(); got != flow.Moving || silent != 0 || h.log.count("the loop goes on") != 1 {
+		if got, silent := r.p.Hang(); got != flow.Moving || silent != 0 || h.log.count("the loop is responding again") != 1 {
 			t.Errorf("it goes on, and is %s after %s", got, silent)
 		}
 	})

@@ -19,7 +19,7 @@ var (
 	bug   = flag.String("bug", "", "a flaw that the simulated world is to have; it must then fail")
 )
 
-// INV1 to INV9 in a world with everything in it (sim_test.go): schedules of
+// All invariants in a world with everything in it (sim_test.go): schedules of
 // one seed after the other, until there were that many steps.
 func TestWorld(t *testing.T) {
 	first := *seed

@@ -1,13 +1,15 @@
 package pipeline
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/twg-io/twg/host/typed"
 	"github.com/twg-io/twg/sdk"
 )
 
-// Role is which half of the work a pipeline does in this host (V1).
+// Role says which half of a pipeline's work this host does, so that recovery can
+// run on other machines than ingestion.
 type Role uint8
 
 const (
@@ -55,11 +57,11 @@ type Recovery struct {
 	LeaseTTL time.Duration
 	// Budget bounds the bytes that are read from raw and not answered.
 	Budget int64
-	// Interval is how often holes are looked for.
+	// Interval is how often recovery looks for holes.
 	Interval time.Duration
 }
 
-// Defaults, where Secondary and Recovery have the zero value.
+// Defaults for the zero values of Secondary and Recovery.
 const (
 	DefaultLaneBuffer     = 32 << 20
 	DefaultLaneAttempts   = 5
@@ -69,3 +71,9 @@ const (
 	DefaultRecoveryBudget = 16 << 20
 	DefaultInterval       = 5 * time.Second
 )
+
+func (s Secondary) attempts() int {
+	return s.Tables.Attempts(cmp.Or(s.Attempts, DefaultLaneAttempts))
+}
+
+func (s Secondary) buffer() int64 { return cmp.Or(s.Buffer, DefaultLaneBuffer) }

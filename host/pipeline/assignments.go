@@ -1,0 +1,140 @@
+package pipeline
+
+import (
+	"context"
+	"time"
+
+	"github.com/twg-io/twg/host/ackgate"
+	"github.com/twg-io/twg/host/internal/sinksession"
+	"github.com/twg-io/twg/sdk"
+)
+
+// assignments owns the streams that the source has assigned to this host, and their
+// runs: starts, revokes, gaps and fences.
+type assignments struct {
+	*env
+	assignmentHooks
+	gate    *ackgate.Gate
+	commits *committer // a start may have to commit, and a revoke waits for commits
+	lanes   laneCoverage
+
+	streams map[sdk.Stream]*stream // by the source's name
+	byKey   map[sdk.Stream]*stream // by the store's name
+	byRun   map[uint64]*stream
+	lastRun uint64
+	revokes []*revoke
+	gapped  []*stream
+
+	droppedAt      time.Time // when an assignment last ended
+	endsReportedAt time.Time // when the source last said where streams end
+
+	// starting is held by the active starter. It guards acquired, the latest epoch
+	// that this host has had of each stream, by the store's name.
+	starting chan struct{}
+	acquired map[sdk.Stream]sdk.Epoch
+}
+
+// assignmentHooks connect assignments to the other owners. They run on the loop.
+type assignmentHooks struct {
+	source               func() *source // the current one, or nil
+	runStarted, runEnded func(*stream)
+}
+
+// laneCoverage is what starts and revokes need from secondaries, off the loop.
+type laneCoverage interface {
+	laneNames() []string
+	recordCoverage(context.Context)
+}
+
+func newAssignments(e *env, gate *ackgate.Gate, commits *committer, lanes laneCoverage, hooks assignmentHooks) *assignments {
+	return &assignments{
+		env: e, assignmentHooks: hooks, gate: gate, commits: commits, lanes: lanes,
+		streams: map[sdk.Stream]*stream{}, byKey: map[sdk.Stream]*stream{}, byRun: map[uint64]*stream{}, lastRun: sinksession.RandomID(),
+		starting: make(chan struct{}, 1), acquired: map[sdk.Stream]sdk.Epoch{},
+	}
+}
+
+func (a *assignments) count() int { return len(a.streams) }
+
+// isCurrent reports whether st has been neither dropped nor assigned again.
+func (a *assignments) isCurrent(st *stream) bool { return a.streams[st.assignment.Stream] == st }
+
+// awaitsReceipts reports whether a revoke or a gap is waiting for batches in flight.
+func (a *assignments) awaitsReceipts() bool { return a.revoking() || len(a.gapped) > 0 }
+
+// add accepts newly assigned streams and starts them.
+func (a *assignments) add(src *source, as []sdk.Assignment) {
+	if a.stopping() {
+		return
+	}
+	streams := make([]*stream, len(as))
+	for i, next := range as {
+		if old := a.streams[next.Stream]; old != nil {
+			a.drop(old)
+		}
+		streams[i] = &stream{key: next.Stream, assignment: next, began: sdk.NoPosition, idle: time.Now(), end: -1, target: -1}
+		a.streams[next.Stream], a.byKey[next.Stream] = streams[i], streams[i]
+	}
+	a.start(src, streams, false)
+}
+
+// drop ends an assignment. The gate forgets its run before anything new is
+// acquired, and nothing of that run is sent again.
+func (a *assignments) drop(st *stream) {
+	a.endRun(st)
+	if a.isCurrent(st) {
+		delete(a.streams, st.assignment.Stream)
+		a.droppedAt = time.Now()
+	}
+	a.unkey(st)
+}
+
+func (a *assignments) dropAll() {
+	for _, st := range a.streams {
+		a.drop(st)
+	}
+}
+
+func (a *assignments) dropUnstarted() {
+	for _, st := range a.streams {
+		if st.run == 0 {
+			a.drop(st)
+		}
+	}
+}
+
+func (a *assignments) dropLost(runs []uint64) {
+	for _, run := range runs {
+		if st := a.byRun[run]; st != nil {
+			a.log.Warn("stream lost", "stream", st.key.String())
+			a.drop(st)
+		}
+	}
+}
+
+// giveUp drops a stream that the source no longer has. It is assigned again if the
+// source gets it back.
+func (a *assignments) giveUp(st *stream, err error) {
+	a.log.Info("the source no longer has the stream", "stream", st.key.String(), "error", err)
+	a.drop(st)
+}
+
+// giveUpRun gives up the stream of a run that the source refused to start.
+func (a *assignments) giveUpRun(run uint64, err error) {
+	if st := a.byRun[run]; st != nil {
+		a.giveUp(st, err)
+	}
+}
+
+func (a *assignments) unkey(st *stream) {
+	if a.byKey[st.key] == st {
+		delete(a.byKey, st.key)
+	}
+}
+
+// rekey files a stream under the store's name for it.
+func (a *assignments) rekey(st *stream, name sdk.Stream) {
+	a.unkey(st)
+	st.key, st.successor = name, sdk.Stream{}
+	a.byKey[name] = st
+}

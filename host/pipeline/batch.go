@@ -1,0 +1,87 @@
+package pipeline
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/twg-io/twg/sdk"
+)
+
+// onBatch takes a batch from the source through the budget and the gate to the sink.
+func (p *Pipeline) onBatch(src *source, it *item) {
+	if p.in.current() != src {
+		it.batch.Release() // its credit ended with its source
+		return
+	}
+	p.health.sampleQueue(p.out.queued())
+	admitted := p.admit(src, it)
+	spans, err := p.liveSpans(it)
+	if err == nil && len(spans) > 0 && admitted {
+		err = p.track(it, spans)
+	}
+	if err != nil {
+		src.fail(protocolErrorOf("source", "%w", err))
+	}
+	if err != nil || len(spans) == 0 || !admitted {
+		p.health.budget.release(it)
+	}
+}
+
+// admit charges the budget for a batch, and fails the source if it had no credit.
+func (p *Pipeline) admit(src *source, it *item) bool {
+	if !p.health.budget.admit(it) {
+		src.fail(protocolErrorOf("source", "a batch came without credit"))
+		return false
+	}
+	src.delivered = true
+	return true
+}
+
+// liveSpans returns the spans of current runs, with their epochs filled in, and
+// gives up on the others. A stopping pipeline accepts none.
+func (p *Pipeline) liveSpans(it *item) ([]sdk.Span, error) {
+	var live []sdk.Span
+	for i := range it.batch.Spans {
+		s := &it.batch.Spans[i]
+		st := p.assigned.ofRun(s.Run)
+		if st == nil || p.stopping() {
+			it.left[i] = nil
+			continue
+		}
+		if st.key != s.Stream {
+			return nil, fmt.Errorf("run %d belongs to %s, not to %s", s.Run, st.key, s.Stream)
+		}
+		s.Stream, s.Epoch = st.key, st.epoch // an equal name, so that the batch's copy can be freed
+		p.health.budget.sampleExpansion(st.load, it.batch, s)
+		live = append(live, *s)
+	}
+	return live, nil
+}
+
+// track registers a batch with the gate and sends it.
+func (p *Pipeline) track(it *item, spans []sdk.Span) error {
+	if o := it.oversize; o != nil {
+		p.haltAtRecord(o.stream, o.position, p.whyTooLarge(it))
+		p.health.budget.release(it)
+		return nil
+	}
+	p.secondaries.share(it)
+	it.id, it.arrived = p.out.nextItemID(), time.Now()
+	if err := p.gate.Track(it.id, spans); err != nil {
+		return err
+	}
+	p.out.add(it)
+	return nil
+}
+
+func (p *Pipeline) onRunStarted(st *stream) {
+	st.load = p.health.budget.Join()
+	p.secondaries.beginStream(st.key, st.began)
+}
+
+func (p *Pipeline) onRunEnded(st *stream) {
+	p.health.budget.Leave(st.load)
+	st.load = nil
+	p.out.dropRun(st.run)
+	p.secondaries.dropStream(st.key)
+}

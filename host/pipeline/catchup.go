@@ -1,0 +1,33 @@
+package pipeline
+
+import "context"
+
+// stopIfCaughtUp implements UntilCaughtUp. A topic that will soon be readable is
+// waited for. An absent one fails the run, but only after the rest is done.
+func (p *Pipeline) stopIfCaughtUp() {
+	if !p.cfg.UntilCaughtUp || p.stopping() || !p.caughtUp() {
+		return
+	}
+	if done, err := p.in.topics.doneWaiting(p.log); done {
+		p.stop(err)
+	}
+}
+
+// allReceived reports whether the source has delivered every stream up to its target.
+func (p *Pipeline) allReceived() bool {
+	return p.assigned.targetsReceived() && (p.assigned.count() > 0 || p.in.topics.noneReadable())
+}
+
+// caughtUp reports whether every stream is durable and committed up to its target.
+func (p *Pipeline) caughtUp() bool {
+	return p.allReceived() && !p.commits.busy && p.assigned.targetsCommitted()
+}
+
+func (p *Pipeline) catchUpSecondaries(ctx context.Context) error {
+	if ctx.Err() != nil || !p.secondaries.recovers() {
+		return nil
+	}
+	err := p.secondaries.recoverBacklog(ctx)
+	p.final = p.snapshot()
+	return err
+}

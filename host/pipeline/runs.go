@@ -1,0 +1,99 @@
+package pipeline
+
+import (
+	"context"
+	"time"
+
+	"github.com/twg-io/twg/host/ackgate"
+	"github.com/twg-io/twg/sdk"
+	"github.com/twg-io/twg/sdk/coverage"
+)
+
+// ofRun returns a run's stream, or nil if the run has ended.
+func (a *assignments) ofRun(run uint64) *stream { return a.byRun[run] }
+
+func (a *assignments) isRunning(run uint64) bool { return a.byRun[run] != nil }
+
+func (a *assignments) runCount() int { return len(a.byRun) }
+
+func (a *assignments) newRun() uint64 {
+	a.lastRun++
+	return a.lastRun
+}
+
+// beginRun registers a new run of st with the gate and returns its start position.
+func (a *assignments) beginRun(st *stream, name sdk.Stream, position int64, epoch sdk.Epoch) (ackgate.Committable, error) {
+	st.run, st.began, st.epoch = a.newRun(), position, epoch
+	c, err := a.gate.Start(st.run, name, position, st.committed(), a.cfg.granularity(name))
+	if err != nil {
+		return c, err
+	}
+	if st.successor == name { // the committed position belongs to its predecessor
+		st.hasBase = false
+	}
+	a.rekey(st, name)
+	a.byRun[st.run] = st
+	st.proof, st.hasProof = c, true
+	st.held = coverage.Set{}
+	st.held.AddHeld(coverage.Interval{Next: position})
+	a.runStarted(st)
+	return c, nil
+}
+
+// endRun ends a stream's run, or the attempt to start one, but not its assignment.
+func (a *assignments) endRun(st *stream) {
+	st.starter = nil
+	if st.run == 0 {
+		return
+	}
+	a.gate.Forget(st.run)
+	delete(a.byRun, st.run)
+	a.runEnded(st)
+	st.run = 0
+	if st.idle.IsZero() {
+		st.idle = time.Now()
+	}
+}
+
+// restart ends a stream's run and starts a new one. The source drops the old run
+// first, because it would otherwise refuse a proof of ownership.
+func (a *assignments) restart(st *stream, prove bool) { a.restartAfter(st, prove, nil) }
+
+// restartAfter is restart, delayed until ready is closed unless ready is nil.
+func (a *assignments) restartAfter(st *stream, prove bool, ready <-chan struct{}) {
+	run := st.run
+	a.endRun(st)
+	src := a.source()
+	if !src.isOpen() {
+		return // the next source assigns it again
+	}
+	a.wg.Go(func() {
+		ctx, cancel := context.WithTimeout(src.life, closeTimeout)
+		defer cancel()
+		if err := src.reader.Drop(ctx, []uint64{run}); err != nil {
+			a.log.Debug("drop", "error", err)
+		}
+		if ready != nil {
+			select {
+			case <-ready:
+			case <-src.life.Done():
+			}
+		}
+		a.box.post(func() {
+			if a.isCurrent(st) && a.source() == src && !a.stopping() {
+				a.start(src, []*stream{st}, prove)
+			}
+		})
+	})
+}
+
+// pauseForSchema stops reading a stream that waits for a schema, whose records would
+// otherwise fill the budget of all streams. It starts again once the schema is there.
+func (a *assignments) pauseForSchema(o *sdk.Outcome) {
+	st, fetch := a.byRun[o.Run], a.cfg.Tables.Waiting(o.Stream)
+	if st == nil || fetch == nil || a.cfg.SourceCaps.Origin != sdk.OriginReplayable {
+		return
+	}
+	st.startErr = fetch
+	a.restartAfter(st, true, fetch.Done()) // the source may lose the stream meanwhile
+}

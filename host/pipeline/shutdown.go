@@ -1,0 +1,90 @@
+package pipeline
+
+import (
+	"context"
+	"errors"
+	"time"
+)
+
+// shutdown tracks a stop: reading ends, the batches in flight are flushed,
+// answered and committed, and then everything is closed.
+type shutdown struct {
+	onBegin func()
+	abandon context.CancelFunc // gives up on whatever is still closing
+
+	begun bool
+	err   error // nil if the stop was requested
+	// drainBy is when waiting for batches ends. The remaining time is for closing
+	// the plugins' sessions, until timer calls abandon.
+	drainBy time.Time
+	timer   *time.Timer
+}
+
+// ErrShutdownTimeout means that a graceful stop ran out of time. Nothing is lost:
+// uncommitted records are read again.
+var ErrShutdownTimeout = errors.New("shutdown_timeout passed before everything in flight was durable; it will be read again")
+
+func (e *env) stopping() bool { return e.shutdown.begun }
+
+// halting reports whether the pipeline is stopping because of an error.
+func (e *env) halting() bool { return e.shutdown.err != nil }
+
+// stop begins the shutdown. The first error is the one that Run returns.
+func (e *env) stop(err error) {
+	s := &e.shutdown
+	if s.err == nil {
+		s.err = err
+	}
+	if s.begun {
+		return
+	}
+	total := e.cfg.ShutdownTimeout
+	drain := total - min(closeTimeout, total/4)
+	s.begun, s.drainBy, s.timer = true, time.Now().Add(drain), time.AfterFunc(total-e.cfg.gracePeriod(), s.abandon)
+	time.AfterFunc(drain, e.box.nudge)
+	e.log.Debug("stopping", "reason", err)
+	s.onBegin()
+}
+
+// halt stops the pipeline because it cannot safely continue.
+func (e *env) halt(err error) {
+	e.log.Error("halting", "error", err)
+	e.stop(err)
+}
+
+// drained reports whether a stop has nothing more to wait for, or no more time.
+func (p *Pipeline) drained() bool {
+	if !p.stopping() {
+		return false
+	}
+	if !time.Now().Before(p.shutdown.drainBy) {
+		if !p.out.empty() || p.commits.busy {
+			p.stop(ErrShutdownTimeout)
+		}
+		return true
+	}
+	return p.out.drained() && !p.commits.busy && !p.assigned.revoking() && p.doneCommitting()
+}
+
+// doneCommitting reports whether a stop has committed all it can. The next start
+// learns the rest from the sink's coverage.
+func (p *Pipeline) doneCommitting() bool {
+	return !p.in.current().isOpen() || p.halting() && p.commits.fails > 0 || p.assigned.allCommitted()
+}
+
+// closeAll gracefully closes the source and the sinks, giving up when end is done.
+func (p *Pipeline) closeAll(end context.Context, stopReading func()) {
+	p.watchdog.allowForClosing()
+	p.secondaries.throttle.lift()
+	stopReading()
+	close(p.stopSink)
+	if p.out.isOpen() {
+		select {
+		case <-p.sinkDone:
+		case <-end.Done():
+		}
+	}
+	p.assigned.abandonRevokes()
+	p.secondaries.drain(end)
+	p.final = p.snapshot()
+}

@@ -1,0 +1,76 @@
+package pipeline
+
+import (
+	"context"
+
+	"github.com/twg-io/twg/host/internal/sinksession"
+	"github.com/twg-io/twg/sdk"
+	"github.com/twg-io/twg/sdk/coverage"
+)
+
+// acknowledged is what the sink has confirmed of a run, and so should still hold.
+type acknowledged struct {
+	run    uint64
+	stream sdk.Stream
+	held   []coverage.Interval
+}
+
+// verifyCoverage runs before a new session is sent anything. The store may have been
+// restored from a backup in the meantime, and its epochs need not reveal that.
+func (a *assignments) verifyCoverage(ctx context.Context, stop <-chan struct{}) error {
+	if a.store == nil {
+		return nil
+	}
+	runs, err := a.fetchAcknowledged(ctx, stop)
+	if err != nil || len(runs) == 0 {
+		return err
+	}
+	streams := make([]sdk.Stream, len(runs))
+	for i, r := range runs {
+		streams[i] = r.stream
+	}
+	sets, err := a.rawCoverage(ctx, streams)
+	if err != nil {
+		return err
+	}
+	a.box.post(func() { a.restartUncovered(runs, sets) })
+	return nil
+}
+
+func (a *assignments) restartUncovered(runs []acknowledged, sets map[sdk.Stream]*coverage.Set) {
+	for _, r := range runs {
+		if st := a.byRun[r.run]; st != nil && !coversAll(sets[r.stream], r.held) {
+			a.log.Error("the sink no longer holds what it has acknowledged", "stream", r.stream.String())
+			a.restart(st, true)
+		}
+	}
+}
+
+// fetchAcknowledged asks the loop what each run has had confirmed.
+func (a *assignments) fetchAcknowledged(ctx context.Context, stop <-chan struct{}) ([]acknowledged, error) {
+	reply := make(chan []acknowledged, 1)
+	a.box.post(func() {
+		var out []acknowledged
+		for run, st := range a.byRun {
+			out = append(out, acknowledged{run, st.key, st.held.Clone().Held()})
+		}
+		reply <- out
+	})
+	select {
+	case out := <-reply:
+		return out, nil
+	case <-stop:
+		return nil, sinksession.ErrStopped
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+func coversAll(set *coverage.Set, held []coverage.Interval) bool {
+	for _, i := range held {
+		if set == nil || !set.Covers(i) {
+			return false
+		}
+	}
+	return true
+}
