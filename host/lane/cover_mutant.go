@@ -2,6 +2,6 @@
 
 package lane
 
-// coverAtSend: what was sent counts as held. The simulated world must find
-// that.
+// coverAtSend is a deliberate bug for the simulation to catch: a batch counts as
+// held once it is sent.
 const coverAtSend = true

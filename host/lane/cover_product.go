@@ -2,5 +2,6 @@
 
 package lane
 
-// coverAtSend is off: coverage follows the receipt (INV8).
+// coverAtSend is off: coverage must wait for the receipt, or recovery would skip
+// rows that the sink never stored.
 const coverAtSend = false

@@ -7,14 +7,12 @@ import (
 	"github.com/twg-io/twg/sdk/coverage"
 )
 
-// maxWritten bounds the spans that a session may have in the sink's hands and
-// not on stable storage. A sink that does not answer Flush is sent no more; the
-// buffer fills, and sheds.
+// maxWritten limits a session's written but unflushed spans. A sink that ignores
+// Flush is sent nothing more, so the buffer fills and the lane sheds.
 const maxWritten = 4096
 
-// written is what a session's receipts called written and no Flush has made
-// durable yet. None of it is coverage: it is a hole if the session ends, and
-// recovery rebuilds it.
+// written lists spans that the sink has written but not flushed. They are not
+// coverage yet: if the session ends, recovery rebuilds them.
 type written []writtenSpan
 
 type writtenSpan struct {
@@ -46,31 +44,31 @@ func (w written) positions() (n int64) {
 	return n
 }
 
-// flushed makes coverage of what ses has written up to seq.
-func (l *Lane) flushed(ses *session, seq uint64) {
+// handleFlushed turns what ses has written up to seq into coverage.
+func (l *Lane) handleFlushed(ses *session, seq uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if ses.sent == nil {
-		return // the session has ended, and what it had written is recovery's
+		return // the session is over; recovery resends its unflushed writes
 	}
 	for _, s := range ses.written.take(seq) {
 		st := l.stream(s.stream)
 		st.held = append(st.held, s.held...)
-		ses.took = true
+		ses.madeDurable = true
 	}
 	wake(l.wakeRecorder)
 	wake(l.wakeWriter)
 	wake(l.wakeDrain)
 }
 
-// unflushed sheds what the session has written and not flushed: its target may
+// shedUnflushed sheds what the session has written and not flushed: its target may
 // lose it. l.mu is held.
-func (l *Lane) unflushed(ses *session) {
+func (l *Lane) shedUnflushed(ses *session) {
 	seqs := map[uint64]bool{}
 	for _, s := range ses.written {
 		seqs[s.seq] = true
 		l.stat.ShedRows += s.rows
-		if l.drain { // nobody records the floor any more
+		if l.draining { // nobody records the floor any more
 			l.stat.Unanswered += s.rows
 		}
 	}

@@ -7,25 +7,25 @@ import (
 	"github.com/twg-io/twg/sdk/coverage"
 )
 
-// Backlog is what is left to rebuild of one sink, or of several together. An
-// autoscaler may go by it (V4): hosts that recover are needed while Unclaimed
-// or Positions is not 0.
+// Backlog is what remains to be rebuilt for one or more sinks. An autoscaler can
+// rely on it: recovery hosts are needed while Unclaimed or Positions is nonzero.
 type Backlog struct {
-	// Windows are planned and not complete, those that cannot be rebuilt left
-	// out. Unclaimed are those of them on which nobody works.
+	// Windows counts incomplete windows that can be rebuilt, and Unclaimed those that no
+	// host is working on.
 	Windows   int
 	Unclaimed int
-	// Positions are missing below the live floors, planned or not. Live are
-	// missing above them: on their way live, or of streams that no host has.
+	// Positions counts missing positions below the live floors, planned or not. Live
+	// counts those above, which are in flight or belong to unassigned streams.
 	Positions int64
 	Live      int64
 	// Unrecoverable are positions that raw no longer has.
 	Unrecoverable int64
-	// Rebuilt and SetAside (refused for good) are positions, by this worker.
+	// Rebuilt and SetAside count the positions that this worker delivered or had
+	// permanently rejected.
 	Rebuilt  int64
 	SetAside int64
-	// At is when it was looked at, and Err why the last look or the last work
-	// failed. The zero time: never, as in a host that does not recover.
+	// At is when the backlog was computed, or zero if it never was. Err is the last
+	// planning or delivery error.
 	At  time.Time
 	Err error
 }
@@ -50,8 +50,7 @@ type Total struct {
 	Sinks       []SinkBacklog
 }
 
-// Sum adds up what sinks have left. Of two that are equally far behind, the
-// first is the furthest.
+// Sum adds up the sinks' backlogs. A tie for Furthest goes to the first sink.
 func Sum(sinks []SinkBacklog) Total {
 	t := Total{Sinks: sinks}
 	for _, s := range sinks {
@@ -73,7 +72,7 @@ func (b *Backlog) add(o Backlog) {
 	b.SetAside += o.SetAside
 }
 
-// Add is what is left to rebuild of all streams of a lane.
+// Add returns the combined backlog of a lane's streams.
 func Add(known []Known) Backlog {
 	var b Backlog
 	for i := range known {
@@ -82,11 +81,11 @@ func Add(known []Known) Backlog {
 	return b
 }
 
-// Backlog is what is left to rebuild of the stream.
+// Backlog returns the stream's backlog.
 func (k *Known) Backlog() Backlog {
 	b := Backlog{Positions: positions(k.Missing(Options{})), Unrecoverable: positions(k.Unrecoverable(Options{}))}
 	above := coverage.Interval{From: k.Floors.Live, Next: k.Raw.FirstHole()}
-	b.Live = positions(k.without(k.Raw.HeldWithin(above), false))
+	b.Live = positions(k.uncovered(k.Raw.HeldWithin(above), false))
 	b.count(k.Windows)
 	return b
 }

@@ -9,16 +9,16 @@ import (
 	"github.com/twg-io/twg/sdk/coverage"
 )
 
-// Checker returns a function that compares what the store believes of a lane with what
-// its sink says that it holds, and tells alarm of what is gone: see check. It is nil if
-// the sink cannot say.
+// Checker returns a function that retracts coverage which the lane's sink has lost,
+// and raises an alarm about it. It returns nil if the sink cannot report what it
+// holds.
 func Checker(store sdk.RecoveryStore, lane string, sink sdk.Sink, caps sdk.Capabilities, alarm func(string)) func(context.Context) error {
 	own, ok := sdk.InventoryOf(sink)
 	if !ok || !caps.OwnCoverage {
 		return nil
 	}
 	return func(ctx context.Context) error {
-		lost, streams, err := check(ctx, store, lane, own)
+		lost, streams, err := retractLost(ctx, store, lane, own)
 		if lost > 0 {
 			alarm(fmt.Sprintf("sink %q no longer holds %d positions of %d streams that it had confirmed: its table or directory was emptied, restored to an older state or replaced. What raw still has of them is rebuilt",
 				lane, lost, streams))
@@ -27,21 +27,19 @@ func Checker(store sdk.RecoveryStore, lane string, sink sdk.Sink, caps sdk.Capab
 	}
 }
 
-// check takes back what the store believes that a lane's sink holds and the sink
-// says that it does not: its table was emptied, its directory restored or
-// replaced. What is taken back is missing like anything else, and is rebuilt. It
-// returns how many positions that were, and of how many streams.
+// retractLost removes recorded coverage that the sink no longer holds, say because
+// its table was emptied, so that it gets rebuilt. It returns the number of positions
+// and streams affected.
 //
-// The store is read first. What it has then was durable before, so the sink has
-// it unless it was lost; what is written meanwhile can only be more. Where
-// somebody records a position again that is taken back here, coverage lags, and
-// the row is sent once more.
-func check(ctx context.Context, store sdk.RecoveryStore, lane string, sink sdk.Inventory) (lost int64, streams int, err error) {
+// The store is read first: everything in it was durable by then, so the sink can
+// lack it only through loss. If a position is recorded again while it is being
+// retracted, coverage merely lags and the row is sent twice.
+func retractLost(ctx context.Context, store sdk.RecoveryStore, lane string, sink sdk.Inventory) (lost int64, streams int, err error) {
 	all, err := store.Streams(ctx)
 	if err != nil {
 		return 0, 0, fmt.Errorf("list streams: %w", err)
 	}
-	believed, err := store.Coverage(ctx, lane, all)
+	recorded, err := store.Coverage(ctx, lane, all)
 	if err != nil {
 		return 0, 0, fmt.Errorf("read coverage of lane %s: %w", lane, err)
 	}
@@ -49,7 +47,7 @@ func check(ctx context.Context, store sdk.RecoveryStore, lane string, sink sdk.I
 	if err != nil {
 		return 0, 0, fmt.Errorf("ask sink %s what it holds: %w", lane, err)
 	}
-	records := lostOf(believed, own)
+	records := lostOf(recorded, own)
 	if len(records) == 0 {
 		return 0, 0, nil
 	}
@@ -62,13 +60,13 @@ func check(ctx context.Context, store sdk.RecoveryStore, lane string, sink sdk.I
 	return lost, len(records), nil
 }
 
-// lostOf is what is believed of each stream and not there.
-func lostOf(believed, own []sdk.StreamCoverage) (out []sdk.CoverageRecord) {
+// lostOf returns, for each stream, the recorded positions that are not in own.
+func lostOf(recorded, own []sdk.StreamCoverage) (out []sdk.CoverageRecord) {
 	has := map[sdk.Stream]*coverage.Set{}
 	for _, c := range own {
 		has[c.Stream] = c.Set
 	}
-	for _, c := range believed {
+	for _, c := range recorded {
 		r := sdk.CoverageRecord{Stream: c.Stream}
 		there := has[c.Stream]
 		if there == nil {
@@ -87,5 +85,17 @@ func lostOf(believed, own []sdk.StreamCoverage) (out []sdk.CoverageRecord) {
 	return out
 }
 
-// CheckEvery is how often a sink that goes on without a break is asked again.
+// CheckEvery is the interval between checks of a healthy sink.
 const CheckEvery = 10 * time.Minute
+
+// checkIfDue runs Config.Check unless it succeeded recently.
+func (r *Worker) checkIfDue(ctx context.Context) error {
+	if r.cfg.Check == nil || !r.checkedAt.IsZero() && time.Since(r.checkedAt) < CheckEvery {
+		return nil
+	}
+	err := r.cfg.Check(ctx)
+	if err == nil {
+		r.checkedAt = time.Now()
+	}
+	return err
+}

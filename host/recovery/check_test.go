@@ -74,7 +74,7 @@ func TestWhatASinkLostIsTakenBack(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := &believer{believes: c.believes, holds: c.holds}
-			n, streams, err := check(t.Context(), b, "lake", b)
+			n, streams, err := retractLost(t.Context(), b, "lake", b)
 			if err != nil || n != c.n || streams != len(c.lost) || !reflect.DeepEqual(b.lost, c.lost) {
 				t.Errorf("%d positions of %d streams, %v: %v, want %v", n, streams, err, b.lost, c.lost)
 			}
@@ -127,7 +127,7 @@ func (w *writes) Write(_ context.Context, b *sdk.Batch) error {
 		return errors.New("a batch with rows")
 	}
 	w.got = append(w.got, b.Spans...)
-	w.s.receipt(sdk.AllDurable(w.s.id, b))
+	w.s.handleReceipt(sdk.AllDurable(w.s.id, b))
 	return nil
 }
 func (*writes) Close(context.Context) error { return nil }
@@ -137,16 +137,16 @@ func TestSpansWithoutRowsAreSentToWhoNotesThem(t *testing.T) {
 	s := sdk.Stream{Topic: "t"}
 	life, end := context.WithCancel(t.Context())
 	defer end()
-	ses := &session{open: map[uint64]*sent{}, changed: make(chan struct{}, 1), life: life, end: end}
+	ses := &session{open: map[uint64]*part{}, changed: make(chan struct{}, 1), life: life, end: end}
 	w := &writes{s: ses}
 	ses.w = w
-	d := &delivery{find: &search{}, r: New(Config{Lane: "copy", Logger: slog.New(slog.DiscardHandler)}), ses: ses, w: &sdk.RecoveryWindow{Window: sdk.Window{Stream: s, Next: 20}}}
+	d := &delivery{r: New(Config{Lane: "copy", Logger: slog.New(slog.DiscardHandler)}), ses: ses, w: &sdk.RecoveryWindow{Window: sdk.Window{Stream: s, Next: 20}}}
 	d.read.AddHeld(coverage.Interval{From: 0, Next: 20})
 	d.sent.AddHeld(coverage.Interval{From: 5, Next: 9})
-	if err := d.sendBare(t.Context()); err != nil {
+	if err := d.sendEmptySpans(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	held, _ := ses.take()
+	held, _ := ses.takeCoverage()
 	if got := fmt.Sprint(held.Held()); got != "[{0 5} {9 20}]" || len(w.got) != 2 || ses.unanswered() != 0 {
 		t.Errorf("held %s of %v", got, w.got)
 	}

@@ -4,8 +4,8 @@ package recovery
 
 import "github.com/twg-io/twg/sdk/coverage"
 
-// doneOf calls a whole window done although rows of it are missing. The
-// simulated world must find that.
+// doneOf is a deliberate bug for the simulation to catch: it reports the whole
+// window done even if rows are missing.
 func doneOf(_ *coverage.Set, window coverage.Interval) []coverage.Interval {
 	return []coverage.Interval{window}
 }

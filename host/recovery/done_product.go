@@ -4,7 +4,7 @@ package recovery
 
 import "github.com/twg-io/twg/sdk/coverage"
 
-// doneOf is what of a window is done: what the lane has, never more.
+// doneOf returns only the parts of the window that are really done.
 func doneOf(done *coverage.Set, window coverage.Interval) []coverage.Interval {
 	return done.HeldWithin(window)
 }

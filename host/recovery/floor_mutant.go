@@ -4,5 +4,6 @@ package recovery
 
 import "github.com/twg-io/twg/sdk"
 
-// planBelow plans what is in flight too. The simulated world must find that.
+// planBelow is a deliberate bug for the simulation to catch: it also plans positions
+// that are in flight.
 func planBelow(sdk.Floors) int64 { return sdk.MaxPosition }

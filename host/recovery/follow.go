@@ -17,7 +17,7 @@ import (
 // from there to the window's end. The order therefore depends neither on leases nor
 // on what the store believes.
 
-// followEvery is how often raw is looked at for such a secondary, at the least.
+// followEvery is the longest interval between polls of raw for such a secondary.
 const followEvery = time.Second
 
 // promptClaims is how many claims of a window follow a failure at once. After that
@@ -48,7 +48,7 @@ func (r *Worker) follow(ctx context.Context, w *sdk.RecoveryWindow, k *Known) er
 
 // catchUp sends what lies between the sink's end and the window's.
 func (r *Worker) catchUp(ctx context.Context, w *sdk.RecoveryWindow, k *Known) (err error) {
-	d := r.newDelivery(w, &search{}, time.Now().Add(r.cfg.WindowDuration))
+	d := r.newDelivery(w, time.Now().Add(r.cfg.WindowDuration))
 	if d.at, err = r.sinkEnd(ctx, k); err != nil {
 		return err
 	}
@@ -57,36 +57,29 @@ func (r *Worker) catchUp(ctx context.Context, w *sdk.RecoveryWindow, k *Known) (
 	if err := d.cover(ctx, *unrecorded, coverage.Set{}); err != nil {
 		return err
 	}
-	// A hole in raw may yet be filled, so nothing behind it is sent.
+	// A hole in raw may yet be filled, so nothing after it is sent.
 	todo := without(k.Raw.HeldWithin(coverage.Interval{From: d.at, Next: min(w.Next, k.Raw.FirstHole())}), heldSet(k.SetAside))
 	if len(todo) == 0 {
 		return nil
 	}
-	return r.carryOut(ctx, d, todo)
+	return d.run(ctx, todo)
 }
 
-// sinkEnd asks the sink where it goes on, and has what it lost taken back.
+// sinkEnd returns the next position that the sink expects, and retracts any coverage
+// that it has lost.
 func (r *Worker) sinkEnd(ctx context.Context, k *Known) (int64, error) {
 	own, err := r.cfg.InOrder.Held(ctx, []sdk.Stream{k.Stream})
 	if err != nil {
-		return 0, fmt.Errorf("%w: ask it what it holds: %w", errAway, err)
+		return 0, fmt.Errorf("%w: ask it what it holds: %w", errNoSession, err)
 	}
 	if len(lostOf([]sdk.StreamCoverage{{Stream: k.Stream, Set: k.Lane}}, own)) > 0 {
-		r.checked = time.Time{}
-		err = r.check(ctx)
+		r.checkedAt = time.Time{}
+		err = r.checkIfDue(ctx)
 	}
 	if len(own) == 0 || own[0].Set == nil {
 		return 0, err
 	}
 	return own[0].Set.FirstHole(), err
-}
-
-func heldSet(in []coverage.Interval) *coverage.Set {
-	var set coverage.Set
-	for _, i := range in {
-		set.AddHeld(i)
-	}
-	return &set
 }
 
 // readInOrder sends todo without a gap. What lies between its intervals is void,
@@ -137,7 +130,7 @@ func (d *delivery) readJoined(ctx context.Context, next int64) (jump int64, _ er
 			return d.passTo(ctx, min(b.Spans[i].Next, next))
 		}
 		d.at = min(b.Spans[i].Next, next)
-		return d.batch(ctx, b)
+		return d.sendMissing(ctx, b)
 	})
 	if err != nil {
 		return jump, err
@@ -145,7 +138,7 @@ func (d *delivery) readJoined(ctx context.Context, next int64) (jump int64, _ er
 	return 0, d.passRest(ctx, read, next)
 }
 
-// passRest passes the positions behind the last batch, if Replay has read them.
+// passRest skips the positions after the last batch, if Replay has read them.
 func (d *delivery) passRest(ctx context.Context, read []sdk.Span, next int64) error {
 	d.noteRead(read)
 	if unread := d.read.Missing(coverage.Interval{From: d.at, Next: next}); len(unread) > 0 {
@@ -154,7 +147,7 @@ func (d *delivery) passRest(ctx context.Context, read []sdk.Span, next int64) er
 	return d.passTo(ctx, next)
 }
 
-// passTo leads the sink over positions without a row.
+// passTo advances the sink over positions without a row.
 func (d *delivery) passTo(ctx context.Context, next int64) error {
 	i := coverage.Interval{From: d.at, Next: next}
 	if i.Empty() {

@@ -43,18 +43,18 @@ func TestReplayedFrameIsGivenBackOnce(t *testing.T) {
 	s := sdk.Stream{Cluster: "c", Topic: "t"}
 	for _, owned := range []bool{true, false} {
 		w := &takesAll{}
-		ses := &session{w: w, life: t.Context(), open: map[uint64]*sent{}, changed: make(chan struct{}, 1)}
-		d := &delivery{find: &search{},
+		ses := &session{w: w, life: t.Context(), open: map[uint64]*part{}, changed: make(chan struct{}, 1)}
+		d := &delivery{
 			r: New(Config{Lane: "copy", Budget: 1 << 20, Logger: slog.New(slog.DiscardHandler)}), ses: ses,
 			w:    &sdk.RecoveryWindow{Window: sdk.Window{Stream: s, Next: 10}},
-			todo: []coverage.Interval{{From: 1, Next: 3}, {From: 5, Next: 9}}, deadline: time.Now().Add(time.Minute), recorded: time.Now(),
+			todo: []coverage.Interval{{From: 1, Next: 3}, {From: 5, Next: 9}}, deadline: time.Now().Add(time.Minute), recordedAt: time.Now(),
 		}
 		b, freed := replayedFrame(t, s, 10), 0
 		if owned {
 			b.Free = func() { freed++ }
 		}
 		first := &b.Frame.Bytes()[0]
-		if err := d.batch(t.Context(), b); err != nil {
+		if err := d.sendMissing(t.Context(), b); err != nil {
 			t.Fatal(err)
 		}
 		b.Release() // as Replay does
@@ -63,7 +63,7 @@ func TestReplayedFrameIsGivenBackOnce(t *testing.T) {
 		}
 		answer := func(k int, kind sdk.OutcomeKind) {
 			x := w.got[k].Spans[0]
-			ses.receipt(sdk.Receipt{Seq: w.got[k].Seq, Outcomes: []sdk.Outcome{{Kind: kind, Stream: s, Run: x.Run, From: x.From, Next: x.Next}}})
+			ses.handleReceipt(sdk.Receipt{Seq: w.got[k].Seq, Outcomes: []sdk.Outcome{{Kind: kind, Stream: s, Run: x.Run, From: x.From, Next: x.Next}}})
 		}
 		answer(0, sdk.Durable)
 		answer(1, sdk.Retryable)

@@ -8,7 +8,22 @@ import (
 	"github.com/twg-io/twg/sdk/coverage"
 )
 
-// Read asks the store about streams in a lane; nil streams: all that it has.
+// Known is the store's state for one stream and lane. It need not be a consistent
+// snapshot: the store rejects overlapping windows, and a worker rereads the state
+// after claiming one.
+type Known struct {
+	Stream   sdk.Stream
+	Raw      *coverage.Set
+	Lane     *coverage.Set
+	SetAside []coverage.Interval
+	// ToRetry is the part of SetAside to retry. Nil means all of it.
+	ToRetry *coverage.Set
+	Floors  sdk.Floors
+	// Windows are the stream's incomplete windows.
+	Windows []sdk.RecoveryWindow
+}
+
+// Read returns a lane's state for the given streams, or for all if streams is nil.
 func Read(ctx context.Context, store sdk.RecoveryStore, lane string, streams []sdk.Stream) ([]Known, error) {
 	var err error
 	if streams == nil {
@@ -24,7 +39,7 @@ func Read(ctx context.Context, store sdk.RecoveryStore, lane string, streams []s
 	if err != nil {
 		return nil, fmt.Errorf("read windows: %w", err)
 	}
-	out, index, err := read(ctx, store, lane, streams)
+	out, index, err := readCoverage(ctx, store, lane, streams)
 	if err != nil {
 		return nil, err
 	}
@@ -36,8 +51,8 @@ func Read(ctx context.Context, store sdk.RecoveryStore, lane string, streams []s
 	return out, nil
 }
 
-// read is Read without windows, of which there may be thousands.
-func read(ctx context.Context, store sdk.RecoveryStore, lane string, streams []sdk.Stream) ([]Known, map[sdk.Stream]int, error) {
+// readCoverage is Read without windows, of which there may be thousands.
+func readCoverage(ctx context.Context, store sdk.RecoveryStore, lane string, streams []sdk.Stream) ([]Known, map[sdk.Stream]int, error) {
 	out := make([]Known, len(streams))
 	index := make(map[sdk.Stream]int, len(streams))
 	for i, s := range streams {

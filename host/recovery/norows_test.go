@@ -28,13 +28,13 @@ func TestReplayedBatchWithoutRowsIsCovered(t *testing.T) {
 	store := &recorded{}
 	s := sdk.Stream{Cluster: "c", Topic: "t"}
 	hole := coverage.Interval{From: 3, Next: 9}
-	d := &delivery{find: &search{},
+	d := &delivery{
 		r:   New(Config{Lane: "copy", Store: store, Budget: 1 << 20, Logger: slog.New(slog.DiscardHandler)}),
-		ses: &session{open: map[uint64]*sent{}}, w: &sdk.RecoveryWindow{Window: sdk.Window{Stream: s, From: 3, Next: 9}},
-		todo: []coverage.Interval{hole}, deadline: time.Now().Add(time.Minute), recorded: time.Now(),
+		ses: &session{open: map[uint64]*part{}}, w: &sdk.RecoveryWindow{Window: sdk.Window{Stream: s, From: 3, Next: 9}},
+		todo: []coverage.Interval{hole}, deadline: time.Now().Add(time.Minute), recordedAt: time.Now(),
 	}
 	span := sdk.Span{Stream: s, From: 3, Next: 9}
-	if err := d.batch(t.Context(), &sdk.Batch{Spans: []sdk.Span{span}}); err != nil {
+	if err := d.sendMissing(t.Context(), &sdk.Batch{Spans: []sdk.Span{span}}); err != nil {
 		t.Fatal(err)
 	}
 	d.noteRead([]sdk.Span{span})

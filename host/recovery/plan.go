@@ -1,9 +1,3 @@
-// Package recovery rebuilds from raw what a secondary sink misses. What is
-// missing below the live floor becomes windows in the offset store; a host
-// claims one by lease, reads the holes of it back from raw, writes them to the
-// secondary, records what the sink answered, and completes the window with
-// what was really read. The rules, and the loss that each prevents, stand in
-// docs/internals/storage.md and docs/internals/model/recovery.
 package recovery
 
 import (
@@ -15,43 +9,27 @@ import (
 	"github.com/twg-io/twg/sdk/coverage"
 )
 
-// Known is what the store says of one stream and one lane. Its parts may have
-// been read at different times: the store refuses windows that overlap, and
-// who claims one looks again.
-type Known struct {
-	Stream   sdk.Stream
-	Raw      *coverage.Set
-	Lane     *coverage.Set
-	SetAside []coverage.Interval
-	// Again is the part of SetAside that a retry is about; nil: all of it.
-	Again  *coverage.Set
-	Floors sdk.Floors
-	// Windows are those of the stream that are not complete.
-	Windows []sdk.RecoveryWindow
-}
-
 // Options bound what is planned.
 type Options struct {
-	// WindowRows is how many positions a window has at most.
+	// WindowRows is the maximum number of positions in a window.
 	WindowRows int64
 	// Within is the part of each stream to look at; the zero value is all.
 	Within coverage.Interval
-	// RetrySetAside plans also what the sink had refused for good.
+	// RetrySetAside also plans positions that the sink rejected permanently.
 	RetrySetAside bool
-	// Windows is how many windows that can be rebuilt a stream has at most, with
-	// those that are there; what is left is planned once there is room. 0: any
-	// number.
+	// Windows limits a stream's recoverable windows, including existing ones. The rest
+	// is planned later. Zero means no limit.
 	Windows int
 }
 
 // Missing returns what raw holds and the lane does not, below the live floor:
 // above it, it is still being delivered.
 func (k *Known) Missing(o Options) []coverage.Interval {
-	return k.without(k.Raw.HeldWithin(k.below(o)), o.RetrySetAside)
+	return k.uncovered(k.Raw.HeldWithin(k.plannable(o)), o.RetrySetAside)
 }
 
-// Unrecoverable returns what raw held once and has no more, and the lane never
-// got.
+// Unrecoverable returns the positions that were pruned from raw before the lane got
+// them.
 func (k *Known) Unrecoverable(o Options) []coverage.Interval {
 	var pruned coverage.Set
 	for _, v := range k.Raw.Voids() {
@@ -59,10 +37,10 @@ func (k *Known) Unrecoverable(o Options) []coverage.Interval {
 			pruned.AddHeld(v.Interval)
 		}
 	}
-	return k.without(pruned.HeldWithin(k.below(o)), false)
+	return k.uncovered(pruned.HeldWithin(k.plannable(o)), false)
 }
 
-func (k *Known) below(o Options) coverage.Interval {
+func (k *Known) plannable(o Options) coverage.Interval {
 	in := coverage.Interval{Next: planBelow(k.Floors)}
 	if !o.Within.Empty() {
 		in.From, in.Next = max(in.From, o.Within.From), min(in.Next, o.Within.Next)
@@ -70,15 +48,15 @@ func (k *Known) below(o Options) coverage.Interval {
 	return in
 }
 
-// without takes off what the lane has, and what it has set aside.
-func (k *Known) without(in []coverage.Interval, retry bool) []coverage.Interval {
+// uncovered subtracts what the lane holds or has set aside.
+func (k *Known) uncovered(in []coverage.Interval, retry bool) []coverage.Interval {
 	have := k.Lane.Clone()
 	for _, i := range k.SetAside {
 		switch {
 		case !retry:
 			have.AddHeld(i)
-		case k.Again != nil:
-			for _, n := range k.Again.Missing(i) {
+		case k.ToRetry != nil:
+			for _, n := range k.ToRetry.Missing(i) {
 				have.AddHeld(n)
 			}
 		}
@@ -90,8 +68,8 @@ func (k *Known) without(in []coverage.Interval, retry bool) []coverage.Interval 
 	return out
 }
 
-// Plan makes the windows that are wanted of a stream, ascending. A window may
-// reach over positions that the lane has: only its holes are replayed.
+// Plan returns the new windows that a stream needs, in ascending order. A window may
+// span positions that the lane holds; only its holes are replayed.
 func Plan(k *Known, o Options) []sdk.RecoveryWindow {
 	var taken coverage.Set
 	for _, w := range k.Windows {
@@ -117,7 +95,7 @@ func Plan(k *Known, o Options) []sdk.RecoveryWindow {
 	return out
 }
 
-// room is how many more windows that can be rebuilt the stream may have.
+// room returns how many more recoverable windows the stream may have.
 func (k *Known) room(o Options) int {
 	if o.Windows == 0 {
 		return math.MaxInt
@@ -131,8 +109,8 @@ func (k *Known) room(o Options) int {
 	return n
 }
 
-// hulls joins holes into pieces of at most rows positions, none of which
-// reaches over what is taken, and cuts the larger ones: the first most of them.
+// hulls merges and splits holes into intervals of up to rows positions that do not
+// overlap taken. It returns no more than most of them.
 func hulls(holes []coverage.Interval, rows int64, taken *coverage.Set, most int) (out []coverage.Interval) {
 	for _, h := range holes {
 		for !h.Empty() {

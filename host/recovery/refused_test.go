@@ -22,7 +22,7 @@ type refusing struct {
 func (w *refusing) Write(_ context.Context, b *sdk.Batch) error {
 	w.n++
 	x := b.Spans[0]
-	w.ses.receipt(sdk.Receipt{Seq: b.Seq, Outcomes: []sdk.Outcome{{Kind: w.kind, Stream: x.Stream, Run: x.Run, From: x.From, Next: x.Next}}})
+	w.ses.handleReceipt(sdk.Receipt{Seq: b.Seq, Outcomes: []sdk.Outcome{{Kind: w.kind, Stream: x.Stream, Run: x.Run, From: x.From, Next: x.Next}}})
 	return nil
 }
 func (*refusing) Close(context.Context) error { return nil }
@@ -34,16 +34,16 @@ func TestRefusedBatchesTakeRoomInTheBudget(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			s := sdk.Stream{Cluster: "c", Topic: "t"}
 			w := &refusing{kind: kind}
-			w.ses = &session{w: w, life: t.Context(), open: map[uint64]*sent{}, changed: make(chan struct{}, 1)}
+			w.ses = &session{w: w, life: t.Context(), open: map[uint64]*part{}, changed: make(chan struct{}, 1)}
 			size := replayedFrame(t, s, 100).Bytes()
-			d := &delivery{find: &search{},
+			d := &delivery{
 				r: New(Config{Lane: "copy", Budget: 3 * size, Attempts: 2, Logger: slog.New(slog.DiscardHandler)}), ses: w.ses,
 				w:    &sdk.RecoveryWindow{Window: sdk.Window{Stream: s, Next: 100}},
-				todo: []coverage.Interval{{Next: 100}}, deadline: time.Now().Add(time.Hour), recorded: time.Now(),
+				todo: []coverage.Interval{{Next: 100}}, deadline: time.Now().Add(time.Hour), recordedAt: time.Now(),
 			}
 			var err error
 			for range 20 {
-				if err = d.batch(t.Context(), replayedFrame(t, s, 100)); err != nil {
+				if err = d.sendMissing(t.Context(), replayedFrame(t, s, 100)); err != nil {
 					break
 				}
 				if all, _ := w.ses.inMemory(); all > d.r.cfg.Budget {
@@ -66,11 +66,11 @@ func TestWindowsThatArePlannedAtATimeAreBounded(t *testing.T) {
 			store.lane[i].Set = &coverage.Set{} // 200,000 positions each are missing
 		}
 		w := New(Config{Lane: "copy", Store: store, Logger: slog.New(slog.DiscardHandler)})
-		if err := w.plan(t.Context(), nil, Options{WindowRows: 1}); err != nil || store.planned != c.streams*probes {
+		if err := w.plan(t.Context(), nil, Options{WindowRows: 1}); err != nil || store.planned != c.streams*probeWindows {
 			t.Errorf("%d streams that are not known: %d windows, %v", c.streams, store.planned, err)
 		}
 		for _, s := range store.streams {
-			w.learn(s, 1, 1)
+			w.noteSpread(s, 1, 1)
 		}
 		if err := w.plan(t.Context(), nil, Options{WindowRows: 1}); err != nil {
 			t.Fatal(err)

@@ -284,17 +284,20 @@ func TestEmptySpansAreNoEvidence(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := &delivery{r: r, ses: ses, find: &search{}, w: &sdk.RecoveryWindow{Window: sdk.Window{Stream: store.streams[0], Next: 100}},
-		todo: []coverage.Interval{{Next: 100}}, deadline: time.Now().Add(time.Hour), recorded: time.Now()}
+	d := &delivery{r: r, ses: ses, w: &sdk.RecoveryWindow{Window: sdk.Window{Stream: store.streams[0], Next: 100}},
+		todo: []coverage.Interval{{Next: 100}}, deadline: time.Now().Add(time.Hour), recordedAt: time.Now()}
 	for _, c := range []struct {
-		send  func() error
-		ended int
+		send func() error
+		took bool
 	}{
-		{func() error { d.read.AddHeld(coverage.Interval{From: 50, Next: 60}); return d.sendBare(t.Context()) }, 1},
-		{func() error { return d.batch(t.Context(), replayedFrame(t, store.streams[0], 10)) }, 0},
+		{func() error {
+			d.read.AddHeld(coverage.Interval{From: 50, Next: 60})
+			return d.sendEmptySpans(t.Context())
+		}, false},
+		{func() error { return d.sendMissing(t.Context(), replayedFrame(t, store.streams[0], 10)) }, true},
 	} {
-		if err := errors.Join(c.send(), d.record(t.Context())); err != nil || r.health.ended != c.ended {
-			t.Errorf("%d sessions have ended since it took a record, want %d (%v)", r.health.ended, c.ended, err)
+		if err := errors.Join(c.send(), d.record(t.Context())); err != nil || d.tookRecords != c.took {
+			t.Errorf("tookRecords is %t, want %t (%v)", d.tookRecords, c.took, err)
 		}
 	}
 }
@@ -306,7 +309,7 @@ func TestASecondaryThatTakesNothing(t *testing.T) {
 		ends := 0
 		w, _ := newWorker(t, store, func(s *sdk.Span) sdk.OutcomeKind { ends++; return 0 })
 		_, err := w.All(t.Context())
-		if took := time.Since(began); !errors.Is(err, errEnds) || ends > 40 || took > 5*time.Minute {
+		if took := time.Since(began); !errors.Is(err, errSessionsKeepFailing) || ends > 40 || took > 5*time.Minute {
 			t.Errorf("after %v and %d sessions: %v", took, ends, err)
 		}
 		w, _ = newWorker(t, newTable(1, 100), func(*sdk.Span) sdk.OutcomeKind { return 0 })
@@ -329,7 +332,7 @@ func TestTheLastRecord(t *testing.T) {
 		s := store.streams[0]
 		answer, _, _ := dies(99)
 		w, _ := newWorker(t, store, answer)
-		if _, err := w.All(t.Context()); !errors.Is(err, errDeadly) || !strings.Contains(err.Error(), "the record at 99") {
+		if _, err := w.All(t.Context()); !errors.Is(err, errInconclusive) || !strings.Contains(err.Error(), "the record at 99") {
 			t.Error(err)
 		}
 		wantNoneAside(t, store)
@@ -354,8 +357,8 @@ func TestTheLastRecord(t *testing.T) {
 // whole.
 func TestPiecesGrow(t *testing.T) {
 	s := sdk.Stream{Cluster: "c", Topic: "t"}
-	d := &delivery{r: &Worker{}, find: &search{most: 1, behind: 10}}
-	out := d.pieces(replayedFrame(t, s, 2000).Frame, s, coverage.Interval{Next: 2000})
+	f := &search{groupSize: 1, growFrom: 10}
+	out := f.split(replayedFrame(t, s, 2000).Frame, newPart(sdk.Span{Stream: s, Next: 2000}, sdk.RowRange{To: 2000}))
 	if rows := out[len(out)-1].batch.Rows[0]; len(out) > 22 || rows.To != 2000 {
 		t.Errorf("%d pieces, up to record %d", len(out), rows.To)
 	}

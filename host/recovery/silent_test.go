@@ -34,9 +34,9 @@ func TestWindowOfASecondaryThatDoesNotAnswer(t *testing.T) {
 		began := time.Now()
 		bound, cancel := context.WithTimeout(t.Context(), time.Hour)
 		defer cancel()
-		_, err := w.deliver(bound, &sdk.RecoveryWindow{Window: sdk.Window{Stream: s, Next: 10}}, []coverage.Interval{{Next: 10}})
-		if took := time.Since(began); !errors.Is(err, errSilent) || took != 5*time.Second+answerTime {
-			t.Errorf("after %v: %v, want %v", took, err, errSilent)
+		_, err := w.searcher.deliver(bound, &sdk.RecoveryWindow{Window: sdk.Window{Stream: s, Next: 10}}, []coverage.Interval{{Next: 10}}, nil)
+		if took := time.Since(began); !errors.Is(err, errNoAnswer) || took != 5*time.Second+minAnswerTime {
+			t.Errorf("after %v: %v, want %v", took, err, errNoAnswer)
 		}
 		w.Close(t.Context())
 	})

@@ -184,7 +184,7 @@ func TestWindowsFollowTheRecords(t *testing.T) {
 		if err != nil || len(m.sent) == 0 || store.full(0) != 1 {
 			t.Fatalf("%d windows: %v", n, err)
 		}
-		if want := 1_000_000 / (100 * 100); n > want+probes {
+		if want := 1_000_000 / (100 * 100); n > want+probeWindows {
 			t.Errorf("%d windows for 10,000 records, want about %d", n, want)
 		}
 	})

@@ -10,74 +10,74 @@ import (
 	"github.com/twg-io/twg/sdk/coverage"
 )
 
-// receipt takes a sink's answer. What it is of has one answer a span; anything
-// else breaks the protocol, and nothing of it counts.
-func (l *Lane) receipt(ses *session, r sdk.Receipt) {
+// handleReceipt applies a receipt. Each outcome must answer a different outstanding
+// span; otherwise the session fails and the whole receipt is ignored.
+func (l *Lane) handleReceipt(ses *session, r sdk.Receipt) {
 	faultpoint.Hit("secondary-receipt")
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	p := ses.sent[r.Seq]
 	if p == nil {
-		ses.Fail(broke("a receipt for batch %d, which is not open", r.Seq))
+		ses.Fail(protocolError("a receipt for batch %d, which is not open", r.Seq))
 		return
 	}
 	spans := make([]int, len(r.Outcomes))
-	asked := slices.Clone(p.asked)
+	asked := slices.Clone(p.awaited)
 	for k, o := range r.Outcomes {
-		i := p.find(&o)
+		i := p.spanOf(&o)
 		if i < 0 || !asked[i] {
-			ses.Fail(broke("a receipt for [%d,%d) of %s in batch %d, which is not open there", o.From, o.Next, o.Stream, r.Seq))
+			ses.Fail(protocolError("a receipt for [%d,%d) of %s in batch %d, which is not open there", o.From, o.Next, o.Stream, r.Seq))
 			return
 		}
 		spans[k], asked[i] = i, false
 	}
-	p.asked = asked
+	p.awaited = asked
 	for k := range r.Outcomes {
-		l.outcome(ses, p, spans[k], &r.Outcomes[k], r.Seq)
+		l.applyOutcome(ses, p, spans[k], &r.Outcomes[k], r.Seq)
 	}
-	if slices.Contains(p.asked, true) {
+	if slices.Contains(p.awaited, true) {
 		return // its other spans are answered later
 	}
 	delete(ses.sent, r.Seq)
 	wake(l.wakeWriter)                              // the next one may have waited for this
-	if r.Seq > ses.flushed && !l.cfg.DurableFlush { // it was answered without being asked
+	if r.Seq > ses.flushed && !l.cfg.DurableFlush { // answered without a Flush
 		ses.pending -= p.weight
 	}
-	l.cfg.Answered(time.Since(p.at))
-	if !l.free(p) {
-		l.again(p)
+	l.cfg.Answered(time.Since(p.sentAt))
+	if !l.freeIfDone(p) {
+		l.retryLater(p)
 	}
 }
 
-// find returns the span that o answers, or -1.
-func (p *piece) find(o *sdk.Outcome) int {
+// spanOf returns the span that o answers, or -1.
+func (p *piece) spanOf(o *sdk.Outcome) int {
 	return slices.IndexFunc(p.batch.Spans, func(s sdk.Span) bool {
 		return s.Stream == o.Stream && s.Run == o.Run && s.From == o.From && s.Next == o.Next
 	})
 }
 
-// outcome settles a span, unless it was refused for now. l.mu is held.
-func (l *Lane) outcome(ses *session, p *piece, i int, o *sdk.Outcome, seq uint64) {
+// applyOutcome closes span i of p, unless it has to be retried. l.mu must be held.
+func (l *Lane) applyOutcome(ses *session, p *piece, i int, o *sdk.Outcome, seq uint64) {
 	rows := int64(p.rows[i].To - p.rows[i].From)
 	switch o.Kind {
 	case sdk.Durable, sdk.Written:
 		l.stat.Delivered += rows
-		l.settle(ses, seq, o, rows, nil)
+		l.noteDelivered(ses, seq, o, rows, nil)
 	case sdk.Rejected:
-		n := l.settle(ses, seq, o, rows, rejected(o))
+		n := l.noteDelivered(ses, seq, o, rows, rejectedPositions(o))
 		l.stat.SetAside += n
 		l.stat.Delivered += max(rows-n, 0)
 		l.log.Warn("the secondary refuses records for good; they are set aside", "stream", o.Stream.String(), "records", n, "reason", o.Reason)
-	default: // refused: nothing of it is there
+	default: // refused, so nothing was written
 		return
 	}
 	p.open[i] = false
 	wake(l.wakeRecorder)
 }
 
-// rejected are the positions that a sink refuses for good: all of the span if
-// it names none.
-func rejected(o *sdk.Outcome) []coverage.Interval {
+// rejectedPositions returns the positions that the sink rejected permanently: the
+// whole span if it names none.
+func rejectedPositions(o *sdk.Outcome) []coverage.Interval {
 	if len(o.Rejected) == 0 {
 		return []coverage.Interval{{From: o.From, Next: o.Next}}
 	}
@@ -88,10 +88,10 @@ func rejected(o *sdk.Outcome) []coverage.Interval {
 	return out
 }
 
-// settle notes that the sink has everything of span but what is aside, and
-// returns how many positions are aside. If its receipts promise nothing, that
-// is held only once it has been flushed. l.mu is held.
-func (l *Lane) settle(ses *session, seq uint64, o *sdk.Outcome, rows int64, aside []coverage.Interval) (n int64) {
+// noteDelivered notes that the sink has o's span except for aside, and returns the
+// number of positions set aside. With DurableFlush the span counts as held only
+// after a flush. l.mu must be held.
+func (l *Lane) noteDelivered(ses *session, seq uint64, o *sdk.Outcome, rows int64, aside []coverage.Interval) (n int64) {
 	st, span := l.stream(o.Stream), coverage.Interval{From: o.From, Next: o.Next}
 	var not coverage.Set
 	for _, i := range aside {
@@ -106,7 +106,7 @@ func (l *Lane) settle(ses *session, seq uint64, o *sdk.Outcome, rows int64, asid
 	switch {
 	case !l.cfg.DurableFlush:
 		st.held = append(st.held, held...)
-		ses.took = true
+		ses.madeDurable = true
 	case len(held) > 0:
 		ses.written = append(ses.written, writtenSpan{seq, o.Stream, held, max(rows-n, 0)})
 		wake(l.wakeFlusher)
@@ -114,28 +114,28 @@ func (l *Lane) settle(ses *session, seq uint64, o *sdk.Outcome, rows int64, asid
 	return n
 }
 
-// again sends what was refused once more, after a pause, or gives it up. l.mu is
-// held.
-func (l *Lane) again(p *piece) {
+// retryLater requeues a refused piece after a backoff, or gives up on it. l.mu must
+// be held.
+func (l *Lane) retryLater(p *piece) {
 	p.attempts++
 	if p.attempts >= l.cfg.Attempts {
 		l.giveUp(p, "a batch was refused again and again")
 		return
 	}
-	l.later[p] = struct{}{}
+	l.retrying[p] = struct{}{}
 	time.AfterFunc(backoff.Delay(p.attempts), func() {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		if l.closed {
 			return
 		}
-		delete(l.later, p)
+		delete(l.retrying, p)
 		l.queue = append(l.queue, p)
 		l.dropQueued()
 		wake(l.wakeWriter)
 	})
 }
 
-func broke(format string, args ...any) error {
+func protocolError(format string, args ...any) error {
 	return sdk.Errorf(sdk.KindRetryable, "talk to the sink", "the sink broke the protocol: %w", fmt.Errorf(format, args...))
 }

@@ -1,0 +1,101 @@
+package lane
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/twg-io/twg/sdk"
+)
+
+// piece tracks a batch until each of its spans is delivered, set aside or given up.
+type piece struct {
+	id            uint64
+	batch         *sdk.Batch
+	weight        int64
+	rows          []sdk.RowRange // per span
+	open          []bool         // per span: not finished
+	awaited       []bool         // per span: in flight in this session
+	stale         []bool         // per span: its run was dropped, so it is not resent
+	attempts      int
+	sessionsEnded int  // sessions that died with this as the oldest unanswered piece
+	culprit       bool // it was alone in flight when a session died
+	freed         bool
+	sent          bool      // in this session or an earlier one: it may have landed
+	sentAt        time.Time // the latest send
+}
+
+// Offer queues spans that raw now holds, with the rows of each. The lane calls
+// b.Free when it is done with the frame, immediately if it sheds the batch. Span
+// epochs must be zero, since epochs apply only to raw.
+func (l *Lane) Offer(b *sdk.Batch, rows []sdk.RowRange) {
+	if l.cfg.Follows {
+		b.Release()
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	weight := l.cfg.Weigh(b)
+	if l.draining || l.bytes+weight > l.cfg.Buffer {
+		l.shed(rows)
+		b.Release()
+		return
+	}
+	l.lastPiece++
+	l.bytes += weight
+	l.queue = append(l.queue, &piece{id: l.lastPiece, batch: b, weight: weight, rows: rows, open: slices.Repeat([]bool{true}, len(b.Spans)), stale: make([]bool, len(b.Spans))})
+	wake(l.wakeWriter)
+}
+
+// shed counts a batch that is left to recovery. l.mu is held.
+func (l *Lane) shed(rows []sdk.RowRange) {
+	l.stat.Sheds++
+	for _, r := range rows {
+		l.stat.ShedRows += int64(r.To - r.From)
+	}
+}
+
+// dropQueued removes the spans of dropped runs from the queue. l.mu must be held.
+func (l *Lane) dropQueued() {
+	l.queue = slices.DeleteFunc(l.queue, func(p *piece) bool {
+		for i, sp := range p.batch.Spans {
+			if p.stale[i] || l.stream(sp.Stream).dropped {
+				p.open[i] = false
+			}
+		}
+		return l.freeIfDone(p)
+	})
+}
+
+// freeIfDone releases p if it has no open spans, and reports whether that is so.
+// l.mu must be held.
+func (l *Lane) freeIfDone(p *piece) bool {
+	if slices.Contains(p.open, true) {
+		return false
+	}
+	if !p.freed {
+		p.freed = true
+		l.bytes -= p.weight
+		p.batch.Release()
+	}
+	wake(l.wakeDrain)
+	return true
+}
+
+// giveUp leaves p's open spans to recovery. The sink must have refused them, or a
+// newer session must be open: otherwise they could still be written. l.mu must be
+// held.
+func (l *Lane) giveUp(p *piece, why string) {
+	var spans []string
+	for i, s := range p.batch.Spans {
+		if p.open[i] {
+			spans = append(spans, fmt.Sprintf("%s [%d,%d)", s.Stream, s.From, s.Next))
+			l.stat.GivenUp += int64(p.rows[i].To - p.rows[i].From)
+		}
+	}
+	l.log.Warn(why+"; recovery will send it", "positions", strings.Join(spans, ", "))
+	clear(p.open)
+	l.freeIfDone(p)
+	wake(l.wakeRecorder)
+}

@@ -1,0 +1,123 @@
+package lane
+
+import (
+	"maps"
+
+	"github.com/twg-io/twg/sdk"
+	"github.com/twg-io/twg/sdk/coverage"
+)
+
+// stream is the lane's state for one stream.
+type stream struct {
+	// Everything below raw's frontier has been offered, or never will be. storedFloor is
+	// the live floor in the store.
+	frontier, storedFloor int64
+	// held and aside have been answered but not yet recorded.
+	held, aside []coverage.Interval
+	dropped     bool
+}
+
+func (l *Lane) stream(s sdk.Stream) *stream {
+	st := l.streams[s]
+	if st == nil {
+		st = &stream{}
+		l.streams[s] = st
+	}
+	return st
+}
+
+// Begin starts a run of s at floor, raw's first hole. The store must already have it
+// as the lane's live floor.
+func (l *Lane) Begin(s sdk.Stream, floor int64) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	st := l.stream(s)
+	st.dropped = false
+	st.frontier, st.storedFloor = max(st.frontier, floor), max(st.storedFloor, floor)
+}
+
+// Advance moves raw's frontier for s. Call it after offering the batches below it.
+func (l *Lane) Advance(s sdk.Stream, frontier int64) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if st := l.streams[s]; st != nil && !st.dropped && frontier > st.frontier {
+		st.frontier = frontier
+		wake(l.wakeRecorder)
+	}
+}
+
+// Drop ends a stream's run. Queued spans are discarded; receipts for those in flight
+// still count.
+func (l *Lane) Drop(s sdk.Stream) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	st := l.stream(s)
+	if st.dropped {
+		return
+	}
+	st.dropped = true
+	l.markStale(s)
+	l.dropQueued()
+	// Spans in flight may still be written, so the floor stays below them even if their
+	// session dies.
+	st.frontier = min(st.frontier, l.lowestOpen(s))
+	wake(l.wakeRecorder)
+}
+
+// markStale keeps the buffered spans of s from being resent. A new run may begin
+// before they are requeued, and by then they belong to recovery. l.mu must be held.
+func (l *Lane) markStale(s sdk.Stream) {
+	mark := func(p *piece) {
+		for i, sp := range p.batch.Spans {
+			p.stale[i] = p.stale[i] || sp.Stream == s
+		}
+	}
+	for _, p := range l.queue {
+		mark(p)
+	}
+	for p := range l.retrying {
+		mark(p)
+	}
+	if l.ses != nil {
+		for _, p := range l.ses.sent {
+			mark(p)
+		}
+	}
+}
+
+// lowestOpenByStream returns the first open position of each stream that has one.
+// l.mu must be held.
+func (l *Lane) lowestOpenByStream() map[sdk.Stream]int64 {
+	out := map[sdk.Stream]int64{}
+	see := func(p *piece) {
+		for i, s := range p.batch.Spans {
+			if at, ok := out[s.Stream]; p.open[i] && (!ok || s.From < at) {
+				out[s.Stream] = s.From
+			}
+		}
+	}
+	for _, p := range l.queue {
+		see(p)
+	}
+	for p := range l.retrying {
+		see(p)
+	}
+	if l.ses != nil {
+		for p := range maps.Values(l.ses.sent) {
+			see(p)
+		}
+		for _, w := range l.ses.written { // a Flush may still confirm it, so keep recovery away
+			if at, ok := out[w.stream]; !ok || w.held[0].From < at {
+				out[w.stream] = w.held[0].From
+			}
+		}
+	}
+	return out
+}
+
+func (l *Lane) lowestOpen(s sdk.Stream) int64 {
+	if at, ok := l.lowestOpenByStream()[s]; ok {
+		return at
+	}
+	return sdk.MaxPosition
+}

@@ -1,0 +1,50 @@
+package recovery
+
+import (
+	"context"
+	"log/slog"
+	"time"
+
+	"github.com/twg-io/twg/sdk"
+)
+
+// Config configures a Worker.
+type Config struct {
+	Lane     string
+	Pipeline string
+	Owner    string // host name and process, for display
+	Raw      sdk.Replayer
+	Store    sdk.RecoveryStore
+	// Sink is the secondary, in a process of its own.
+	Sink sdk.Sink
+	// DurableFlush means that writes count only once the sink reports them flushed.
+	DurableFlush bool
+	// OwnCoverage means that the sink tracks its own coverage, so it is also sent
+	// positions without a record.
+	OwnCoverage bool
+	// InOrder is set for a sink that takes each stream in order: see follow.go.
+	InOrder sdk.Inventory
+	// Blocked, if set, reports that a stream cannot be written now. Its windows are
+	// not even read until their leases are over.
+	Blocked func(sdk.Stream) bool
+	// Check, if set, compares the recorded coverage with what the sink holds (see
+	// Checker). It runs at the start, after a failure, and every CheckEvery.
+	Check  func(context.Context) error
+	Limits sdk.Limits
+
+	WindowRows     int64
+	WindowDuration time.Duration
+	LeaseTTL       time.Duration
+	Budget         int64
+	Interval       time.Duration
+	// Attempts is how many times a refused batch is sent before its window is put off.
+	Attempts int
+	// Yield, if set, returns how long to give way to the live path before sending a
+	// batch with that many rows.
+	Yield func(rows int) time.Duration
+	// Closing Stop requests a graceful stop: batches in flight are still answered and
+	// recorded, and their window is completed.
+	Stop   <-chan struct{}
+	Alarm  func(string)
+	Logger *slog.Logger
+}

@@ -1,0 +1,126 @@
+package recovery
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/twg-io/twg/host/internal/sinksession"
+	"github.com/twg-io/twg/sdk"
+)
+
+var backoff = sinksession.Backoff{Max: 30 * time.Second}
+
+// Run plans and rebuilds windows until ctx ends or the worker is stopped.
+func (r *Worker) Run(ctx context.Context) {
+	defer r.Leave(ctx)
+	loop := sinksession.Loop{Backoff: backoff, Stop: r.cfg.Stop, OnRetry: r.announceRetry}
+	loop.Run(ctx, func() sinksession.Round { return r.round(ctx) })
+}
+
+func (r *Worker) round(ctx context.Context) sinksession.Round {
+	if r.stopping() {
+		return sinksession.Round{Err: sinksession.ErrStopped}
+	}
+	worked, err := r.Once(ctx, nil, Options{WindowRows: r.cfg.WindowRows})
+	r.mu.Lock()
+	if err != nil || worked > 0 || r.backlog.Positions == 0 { // otherwise the failed window is just waiting for its lease
+		r.backlog.Err = err
+	}
+	r.mu.Unlock()
+	if err != nil || worked > 0 {
+		return sinksession.Round{OK: err == nil, Err: err, Progress: worked > 0}
+	}
+	if r.cfg.InOrder == nil || r.ses != nil && r.ses.dead() {
+		r.Close(ctx) // an idle session would hold back a sink's file
+	}
+	return sinksession.Round{OK: true, Idle: r.cfg.Interval}
+}
+
+func (r *Worker) announceRetry(err error, delay time.Duration) {
+	r.waitFor("trying again after: "+err.Error(), time.Now().Add(delay))
+	r.log.Warn("recovery failed; trying again", "error", err, "in", delay)
+}
+
+// All rebuilds until nothing is missing, and returns the number of windows it worked
+// on. It waits once for the leases of stalled windows and other hosts to expire. It
+// retries transient errors, such as a plugin restart, and gives up after three
+// without progress.
+func (r *Worker) All(ctx context.Context) (windows int, err error) {
+	defer r.Leave(ctx)
+	began, fails := time.Now(), 0
+	for {
+		n, err := r.Once(ctx, nil, Options{WindowRows: r.cfg.WindowRows})
+		windows += n
+		if n > 0 {
+			fails = 0
+		}
+		b := r.Backlog()
+		switch {
+		case err != nil && fails < 2 && ctx.Err() == nil && !r.stopping() && sdk.KindOf(err) == sdk.KindRetryable:
+			fails++
+			r.log.Warn("recovery failed; trying again", "error", err, "in", backoff.Delay(fails))
+			if !sinksession.PauseOrStop(ctx, r.cfg.Stop, backoff.Delay(fails)) {
+				return windows, err
+			}
+			continue
+		case err != nil || r.stopping():
+			return windows, err
+		case n > 0:
+			began = time.Now()
+		case b.Positions == 0:
+			return windows, nil
+		case time.Since(began) > 3*r.cfg.LeaseTTL:
+			return windows, fmt.Errorf("%d positions of lane %s are still missing", b.Positions, r.cfg.Lane)
+		}
+		if n == 0 && !sinksession.PauseOrStop(ctx, r.cfg.Stop, min(r.cfg.Interval, r.cfg.LeaseTTL/3)) {
+			return windows, ctx.Err()
+		}
+	}
+}
+
+// Once plans windows for the streams (all, if nil), works until none is free, and
+// returns the number it worked on. An unfinished window is reopened, or stays leased
+// for a while if it made no progress. A failed Config.Check is an error even if
+// nothing seems to be missing. After a window fails, Once moves on to the next,
+// unless no session can be opened or several fail in a row.
+func (r *Worker) Once(ctx context.Context, streams []sdk.Stream, o Options) (windows int, err error) {
+	checkErr := r.checkIfDue(ctx)
+	if err := r.plan(ctx, streams, o); err != nil {
+		return 0, err
+	}
+	var failed error // the first window error
+	for streak := 0; ctx.Err() == nil && !r.stopping(); {
+		w, err := r.claim(ctx)
+		if err != nil || w == nil {
+			return windows, errors.Join(failed, cmp.Or(err, checkErr))
+		}
+		r.claimed[w.ID] = w.Fence
+		r.waitFor("", time.Time{})
+		err = r.rebuildLeased(ctx, w)
+		if err == nil && r.cfg.InOrder != nil && w.Fence > 1 {
+			// New windows are claimed first, so none is left: plan again, or streams
+			// in trouble would take turns for ever.
+			return windows + 1, errors.Join(failed, checkErr)
+		}
+		if err == nil {
+			windows, streak = windows+1, 0
+			continue
+		}
+		r.checkedAt = time.Time{}
+		if streak++; streak == maxWindowFailures || errors.Is(err, errNoSession) || sdk.KindOf(err) != sdk.KindRetryable {
+			return windows, errors.Join(failed, err)
+		}
+		if failed == nil {
+			failed = err
+		}
+		r.log.Warn("a window could not be rebuilt; going on with the next", "error", err)
+	}
+	return windows, errors.Join(failed, ctx.Err())
+}
+
+// maxWindowFailures is how many windows may fail in a row before the rest are put
+// off.
+const maxWindowFailures = 3
