@@ -95,8 +95,8 @@ func namesAre(sinks []checkedSink) string {
 	return strings.Join(names[:len(names)-1], ", ") + " and " + names[len(names)-1] + " are"
 }
 
-// orderText says what it means that live and recovery write at the same time
-// (V5, I2).
+// orderText explains the order in which a sink gets its rows, given that the live
+// lane and recovery write at the same time.
 func orderText(s checkedSink) string {
 	order := fmt.Sprintf("Rows reach %q out of order: what is rebuilt comes beside what is new.", s.Name)
 	switch caps := s.plugin.caps; {

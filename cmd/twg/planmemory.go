@@ -10,7 +10,7 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// memoryPlan bounds what the host holds of one pipeline (INV5), and what its
+// memoryPlan bounds what the host holds of one pipeline, and what its
 // plugins take.
 type memoryPlan struct {
 	// BudgetBytes is admission, FrameBytes the one frame that may pass it; a

@@ -44,7 +44,7 @@ func (c *runCmd) Run(ctx context.Context, a *app) error {
 }
 
 // limitMemory has the collector keep to the host's ceiling that plan prints,
-// without the program's own pages (INV5):
+// without the program's own pages:
 // left alone it lets garbage grow to the size of what is in use. Who sets
 // GOMEMLIMIT decides instead. It returns how to undo it.
 func limitMemory(ceiling int64) func() {

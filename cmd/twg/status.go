@@ -135,7 +135,7 @@ type windowStatus struct {
 	LeaseSeconds *float64 `json:"lease_seconds,omitempty"`
 }
 
-// backlog is what recovery still has to do (V4).
+// backlog is what recovery still has to do.
 type backlog struct {
 	// Windows are open or claimed, Unclaimed those of them that nobody works on;
 	// Positions are all that is to be rebuilt, planned or not.

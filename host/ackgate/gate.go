@@ -1,9 +1,9 @@
 // Package ackgate decides from a sink's receipts how far each stream may be
-// committed. Spans go in, frontiers come out; there is no I/O, no clock and
-// no goroutine. A Gate is not safe for concurrent use.
+// committed. Spans go in, frontiers come out; there is no I/O, no clock and no
+// goroutine. A Gate is not safe for concurrent use.
 //
-// Enforces INV2: within a run a frontier is monotone and never passes the
-// contiguous durable prefix.
+// Within a run, a frontier never moves back and never passes the contiguous durable
+// prefix: a restart would skip any hole below it.
 package ackgate
 
 import (
@@ -66,7 +66,7 @@ type entry struct {
 	parts      *coverage.Set // durable parts, while only some are
 }
 
-// batch counts what of it is not durable yet.
+// batch counts a batch's spans that are not durable yet.
 type batch struct {
 	id   uint64
 	left int  // spans, of live runs, that are not durable
@@ -198,9 +198,8 @@ func (g *Gate) lookUp(b *batch, o *sdk.Outcome) (*entry, error) {
 	return nil, fmt.Errorf("receipt for batch %d: [%d,%d) of %s was not sent in it", b.id, o.From, o.Next, o.Stream)
 }
 
-// durable notes what an outcome makes durable of e, and returns true if that was
-// the last of it. One that rejects rows and names none, or one that is not its
-// own, makes nothing durable.
+// durable applies an outcome to e and reports whether that completed e. A rejection
+// that names no row, or a row outside its range, makes nothing durable.
 func (e *entry) durable(o *sdk.Outcome) bool {
 	if e.done || o.Kind != sdk.Durable && (o.Kind != sdk.Rejected || !namesOwn(o)) {
 		return false
@@ -240,7 +239,7 @@ func accepted(o *sdk.Outcome) []coverage.Interval {
 	return refused.Missing(coverage.Interval{From: o.From, Next: o.Next})
 }
 
-// done counts a span that has become durable, or is of no run any more.
+// done counts a span that has become durable or whose run has ended.
 func (b *batch) done() {
 	if !commitOnSend {
 		b.left--

@@ -62,7 +62,7 @@ func TestLaterBatchDoesNotPassAFailedOne(t *testing.T) {
 	wantFrontier(t, g, 1, 30)
 }
 
-// G3: record 7 of 10 fails: 1-6 are committed under record, none under batch.
+// Record 7 of 10 fails: 1-6 are committed under record, none under batch.
 func TestPartialFailureByGranularity(t *testing.T) {
 	for gran, want := range map[sdk.Granularity]int64{sdk.GranularityBatch: 0, sdk.GranularityRecord: 6} {
 		g := started(t, gran, 1)
@@ -73,7 +73,7 @@ func TestPartialFailureByGranularity(t *testing.T) {
 	}
 }
 
-// INV1: whatever a sink says about rows that it refuses, none of them counts
+// Whatever a sink says about rows that it refuses, none of them counts
 // as durable.
 func TestRejectedRowsNeverCount(t *testing.T) {
 	for name, c := range map[string]struct {

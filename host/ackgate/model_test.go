@@ -177,7 +177,8 @@ func (x *machine) check(t *rapid.T) {
 	}
 }
 
-// INV2 under random spans, receipts in any order and in parts, failures,
+// The frontier never moves back or passes a hole,
+// under random spans, receipts in any order and in parts, failures,
 // repeated answers, and runs that end and begin.
 func TestGateAgainstModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {

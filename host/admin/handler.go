@@ -69,8 +69,8 @@ func answer(w http.ResponseWriter, code int, body any) {
 	_ = e.Encode(body) // or the client is gone
 }
 
-// withToken lets only requests pass that bring the token. Digests are compared:
-// the time that it takes tells neither the token nor its length.
+// withToken rejects requests without the token. It compares digests so that timing
+// reveals neither the token nor its length.
 func withToken(token string, next http.Handler) http.Handler {
 	want := sha256.Sum256([]byte(token))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -85,8 +85,7 @@ func withToken(token string, next http.Handler) http.Handler {
 	})
 }
 
-// onlyLocal refuses requests for other hosts' names: a web page whose name was
-// made to stand for 127.0.0.1 could read the answers otherwise.
+// onlyLocal rejects requests for other host names, to prevent DNS rebinding.
 func onlyLocal(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		host := r.Host

@@ -1,5 +1,4 @@
-// Package admin serves what a host tells about itself: whether it lives and is
-// ready, its metrics, and where its pipelines stand.
+// Package admin serves a host's liveness, readiness, metrics and pipeline status.
 package admin
 
 import (
@@ -17,22 +16,20 @@ import (
 	"github.com/twg-io/twg/host/admin/view"
 )
 
-// Config is what a server is made of.
+// Config configures a Server.
 type Config struct {
 	// Network is tcp or unix. A unix socket is for its owner alone; on tcp any
 	// address but a loopback one needs a Token.
 	Network, Address string
-	// Token is what every request must bring; empty: none is asked for.
+	// Token, if set, is required on every request.
 	Token  string
 	Limits health.Limits
-	// Host returns what is known. It must be quick, and may be called from any
-	// goroutine.
+	// Host returns the current snapshot. It must be fast and safe for concurrent use.
 	Host   func() view.Host
 	Logger *slog.Logger
 }
 
-// Bounds of what one client may take. An answer is small; whoever is slow, or
-// one of very many, is turned away.
+// Limits on clients. Responses are small, so slow or excess clients are dropped.
 const (
 	maxConns     = 64
 	maxHeader    = 8 << 10
@@ -50,13 +47,13 @@ type Server struct {
 	wg     sync.WaitGroup
 }
 
-// Listen begins to answer.
+// Listen starts the server.
 func Listen(ctx context.Context, cfg Config) (*Server, error) {
 	l, remove, err := open(ctx, cfg)
 	if err != nil {
 		return nil, fmt.Errorf("listen on %s: %w", Name(cfg.Network, cfg.Address), err)
 	}
-	s := &Server{cfg: cfg, listen: newBounded(l, maxConns), remove: remove}
+	s := &Server{cfg: cfg, listen: newLimitListener(l, maxConns), remove: remove}
 	s.http = &http.Server{
 		Handler:           s.handler(),
 		ReadHeaderTimeout: readTimeout, ReadTimeout: readTimeout, WriteTimeout: writeTimeout, IdleTimeout: idleTimeout,
@@ -88,7 +85,7 @@ func (s *Server) Addr() string {
 	return s.listen.Addr().String()
 }
 
-// Close ends the server. What is being answered is until ctx ends.
+// Close stops the server. Requests in progress may finish until ctx ends.
 func (s *Server) Close(ctx context.Context) {
 	if err := s.http.Shutdown(ctx); err != nil {
 		s.http.Close()
@@ -108,7 +105,7 @@ func open(ctx context.Context, cfg Config) (net.Listener, func(), error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	// A name is checked for what it stands for now.
+	// Check the address that the name resolves to now.
 	if a, ok := l.Addr().(*net.TCPAddr); cfg.Token == "" && (!ok || !a.IP.IsLoopback()) {
 		l.Close()
 		return nil, nil, errors.New("other machines can reach it; set a token, or listen on 127.0.0.1 or on a unix socket")
@@ -116,16 +113,18 @@ func open(ctx context.Context, cfg Config) (net.Listener, func(), error) {
 	return l, func() {}, nil
 }
 
-// bounded is a listener with at most so many connections at a time: the next
-// one is closed at once, so that who waits learns it.
-type bounded struct {
+// limitListener limits concurrent connections. It closes excess ones immediately instead
+// of leaving clients waiting.
+type limitListener struct {
 	net.Listener
 	slots chan struct{}
 }
 
-func newBounded(l net.Listener, n int) *bounded { return &bounded{l, make(chan struct{}, n)} }
+func newLimitListener(l net.Listener, n int) *limitListener {
+	return &limitListener{l, make(chan struct{}, n)}
+}
 
-func (b *bounded) Accept() (net.Conn, error) {
+func (b *limitListener) Accept() (net.Conn, error) {
 	for {
 		c, err := b.Listener.Accept()
 		if err != nil {
@@ -133,19 +132,19 @@ func (b *bounded) Accept() (net.Conn, error) {
 		}
 		select {
 		case b.slots <- struct{}{}:
-			return &boundedConn{Conn: c, free: sync.OnceFunc(func() { <-b.slots })}, nil
+			return &limitedConn{Conn: c, free: sync.OnceFunc(func() { <-b.slots })}, nil
 		default:
 			c.Close()
 		}
 	}
 }
 
-type boundedConn struct {
+type limitedConn struct {
 	net.Conn
 	free func()
 }
 
-func (c *boundedConn) Close() error {
+func (c *limitedConn) Close() error {
 	defer c.free()
 	return c.Conn.Close()
 }

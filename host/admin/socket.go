@@ -14,7 +14,7 @@ import (
 // directory of its own and moved when its mode is right: there is no moment at
 // which somebody else could connect.
 func openSocket(ctx context.Context, path string) (net.Listener, func(), error) {
-	if err := checkPlace(ctx, path); err != nil {
+	if err := checkSocketPath(ctx, path); err != nil {
 		return nil, nil, err
 	}
 	dir, err := os.MkdirTemp(filepath.Dir(path), ".twg")
@@ -47,8 +47,8 @@ func removeSame(path string, made os.FileInfo) {
 	}
 }
 
-// checkPlace: what a process left that is gone may be replaced, nothing else.
-func checkPlace(ctx context.Context, path string) error {
+// checkSocketPath allows replacing only a socket left behind by a dead process.
+func checkSocketPath(ctx context.Context, path string) error {
 	info, err := os.Lstat(path)
 	switch {
 	case errors.Is(err, os.ErrNotExist):

@@ -12,14 +12,14 @@ import (
 	"github.com/zclconf/go-cty/cty"
 )
 
-// Admin is the admin block: where the host answers for its health and metrics.
+// Admin is the admin block, which configures the health and metrics endpoint.
 type Admin struct {
 	// Network is tcp or unix, Address what net.Listen takes for it.
 	Network, Address string
-	// Token is what a request must bring; empty: none is asked for.
+	// Token, if set, is required on every request.
 	Token string
-	// UnreachableAfter is how long a source's servers may be away, MaxCommitAge
-	// how long a record may wait to be committed, before the host is not ready.
+	// The host becomes unready when the source's servers are unreachable for
+	// UnreachableAfter, or a record stays uncommitted for MaxCommitAge.
 	UnreachableAfter, MaxCommitAge time.Duration
 
 	place
@@ -38,8 +38,8 @@ func (a *Admin) Loopback() bool {
 	return host == "localhost" || ip != nil && ip.IsLoopback()
 }
 
-// Complete reports whether the block says where the host answers, and with which
-// token if with any, whatever else may be wrong with the file. nil: it does not.
+// Complete reports whether the address and token are usable, regardless of other
+// errors in the file. It is false for a nil block.
 func (a *Admin) Complete() bool {
 	if a == nil || a.Address == "" {
 		return false
@@ -84,7 +84,7 @@ func (d *decoder) addAdmin(c *Config, b *hclsyntax.Block) {
 	}
 }
 
-// checkToken refuses a token that stands in the file itself.
+// checkToken rejects a token written literally in the file.
 func (d *decoder) checkToken(body *hclsyntax.Body, a *Admin) {
 	if a.Token == "" {
 		return
@@ -97,8 +97,8 @@ func (d *decoder) checkToken(body *hclsyntax.Body, a *Admin) {
 	d.checkTokenFile(expr)
 }
 
-// checkTokenFile warns of a token in a file that every user of the machine may
-// read: it is looked at only where the expression is file("path") itself.
+// checkTokenFile warns about a world-readable token file. It only checks expressions
+// of the exact form file("path").
 func (d *decoder) checkTokenFile(expr hclsyntax.Expression) {
 	call, ok := expr.(*hclsyntax.FunctionCallExpr)
 	if d.mode == nil || !ok || call.Name != "file" || len(call.Args) != 1 {
@@ -137,8 +137,8 @@ func setListen(a *Admin, text string) error {
 	return nil
 }
 
-// maxSocketPath leaves room, in what the system allows, for the name that the
-// socket has before it is open to anybody.
+// maxSocketPath leaves room within the system's limit for the socket's temporary
+// name.
 const maxSocketPath = 80
 
 // A token goes into a header, and should not be guessed.

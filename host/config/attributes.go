@@ -11,21 +11,20 @@ import (
 	"github.com/zclconf/go-cty/cty/convert"
 )
 
-// attribute is one attribute of the host: its place in T, its default and what
-// may stand there. docs/config.md is checked against these tables.
+// attribute defines a host attribute: its field in T, its default and its valid
+// values. docs/config.md is checked against these tables.
 type attribute[T any] struct {
 	name string
 	typ  cty.Type
-	// def is the value where the file says nothing; empty: none.
+	// def is the default, if there is one.
 	def string
-	// set puts the value into T. Its error is a sentence for people that says
-	// what to write instead, and holds no value.
+	// set stores the value in T. Its error tells the user what to write instead, without
+	// quoting the value.
 	set func(T, cty.Value) error
 }
 
-// decodeAttributes puts a body's attributes, or their defaults, into one value
-// and returns where each stands. elsewhere explains a name that belongs to
-// another place; nil: none does.
+// decodeAttributes decodes a body's attributes or their defaults into one value and
+// returns their ranges. elsewhere, if not nil, explains misplaced names.
 func decodeAttributes[T any](d *decoder, body *hclsyntax.Body, where string, table []attribute[T], into T, elsewhere func(string) string) map[string]hcl.Range {
 	places := map[string]hcl.Range{}
 	for _, a := range table {
@@ -81,8 +80,8 @@ func reportUnknown[T any](d *decoder, body *hclsyntax.Body, where string, table 
 	}
 }
 
-// value evaluates an expression of a host attribute. Such a value is never a
-// secret by itself, but env() may stand in it, so it is not shown either.
+// value evaluates a host attribute. The result is never shown, because it may come
+// from env().
 func (d *decoder) value(expr hclsyntax.Expression, want cty.Type) (cty.Value, bool) {
 	v, ok := d.eval(expr)
 	if !ok {
@@ -103,7 +102,7 @@ func (d *decoder) value(expr hclsyntax.Expression, want cty.Type) (cty.Value, bo
 	return v, true
 }
 
-// typeName is a type for people.
+// typeName describes a type for messages.
 func typeName(t cty.Type) string {
 	switch {
 	case t == cty.String:

@@ -13,17 +13,16 @@ import (
 type Config struct {
 	// Filename is the name that Load was given.
 	Filename string
-	// PluginDir is the directory of plugin programs; empty: not said.
+	// PluginDir is the directory of plugin programs, or empty if unset.
 	PluginDir string
-	// MemoryLimit is what host and plugins may have together, in bytes; 0: not
-	// said.
+	// MemoryLimit is the combined limit for host and plugins in bytes, or 0 if unset.
 	MemoryLimit int64
-	// Admin is where the host answers for its health; nil: nowhere.
+	// Admin is nil without an admin block.
 	Admin      *Admin
 	Pipelines  []*Pipeline
 	Contracts  []*Contract
 	Registries map[string]*spec.Registry
-	// Secrets hides the values of env() and file() in text for people.
+	// Secrets redacts the values of env() and file() from output.
 	Secrets *Secrets
 
 	top place
@@ -44,12 +43,12 @@ type OnGap string
 const (
 	// OnGapFail halts the pipeline, with the positions that are gone.
 	OnGapFail OnGap = "fail"
-	// OnGapContinue raises the alarm and goes on behind the gap.
+	// OnGapContinue raises an alarm and continues after the gap.
 	OnGapContinue OnGap = "continue"
 )
 
-// OnDivergence is what happens when a log was cut and filled anew: from the cut
-// on it holds other records than those that were read.
+// OnDivergence is what happens when a log was truncated and rewritten, so that
+// positions already read now hold different records.
 type OnDivergence string
 
 const (
@@ -100,8 +99,8 @@ type Pipeline struct {
 
 // Recovery is a pipeline's recovery block, or its defaults.
 type Recovery struct {
-	// WindowRows bounds the positions of a window, WindowDuration the time for
-	// which one is worked on without a break.
+	// WindowRows limits the positions in a window, and WindowDuration the time spent on
+	// it per claim.
 	WindowRows     int64
 	WindowDuration time.Duration
 	// LeaseTTL is how long a window stays claimed by a host that has died.
@@ -114,10 +113,10 @@ type Recovery struct {
 	place
 }
 
-// Flow is a pipeline's flow block, or its defaults. Percentages are here between
-// 0 and 1.
+// Flow is a pipeline's flow block, or its defaults. Percentages are stored as
+// fractions.
 type Flow struct {
-	// RecordSize is what a record takes at least, in bytes; 0: not said.
+	// RecordSize is the minimum charge for a record in bytes, or 0 if unset.
 	RecordSize int64
 	// WarmUp of the budget is in force until WarmUpAcks receipts have come, or
 	// WarmUpTimeout has passed.
@@ -127,13 +126,13 @@ type Flow struct {
 	// Where the backpressure machine leaves Normal, and where it is Critical.
 	MemoryDegraded, MemoryCritical   float64
 	ChannelDegraded, ChannelCritical float64
-	// RecoverAfter is how long all must be well before it recovers, RecoverFor
-	// how long that takes.
+	// RecoverAfter is how long pressure must be absent before recovery starts, and
+	// RecoverFor how long recovery lasts.
 	RecoverAfter, RecoverFor time.Duration
-	// After how long a standstill is warned of, makes the host unhealthy and ends
-	// it, and how long progress must last to clear the suspicion.
+	// How long a stall lasts before the host warns, turns unhealthy and exits, and how
+	// long progress must last to clear it.
 	StuckWarn, StuckUnhealthy, StuckExit, StuckClear time.Duration
-	// The same of the host's own loop, when that gives no sign of life.
+	// The same thresholds for an unresponsive event loop.
 	HangWarn, HangUnhealthy, HangExit time.Duration
 
 	place
@@ -164,7 +163,7 @@ type Sink struct {
 	Plugin string
 	Name   string
 	Role   SinkRole
-	// Durable is what the file says; nil: nothing.
+	// Durable is nil if the file does not set it.
 	Durable *bool
 	// Buffer and Attempts are a secondary's: the bytes of frames that may wait
 	// for it, and how often a batch that it refuses is sent.
@@ -199,7 +198,7 @@ func (p *Pipeline) Secondaries() []*Sink {
 	return out
 }
 
-// place is where a block and its attributes stand.
+// place holds the source ranges of a block and its attributes.
 type place struct {
 	doc   *document
 	def   hcl.Range

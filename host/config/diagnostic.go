@@ -36,7 +36,7 @@ const (
 	UnknownContract = "Unknown contract"
 )
 
-// FileProblem is an error about a file that cannot be looked into.
+// FileProblem returns an error about a file that cannot be read.
 func FileProblem(file string, err error) Diagnostic {
 	return Diagnostic{Severity: severityError, Summary: "File cannot be checked", Detail: err.Error(), File: file}
 }
@@ -50,7 +50,7 @@ type Diagnostics []Diagnostic
 // HasErrors reports whether there is an error among them.
 func (ds Diagnostics) HasErrors() bool { return slices.ContainsFunc(ds, Diagnostic.IsError) }
 
-// Sort puts them into the order of the text.
+// Sort orders the diagnostics by position.
 func (ds Diagnostics) Sort() {
 	slices.SortStableFunc(ds, func(a, b Diagnostic) int {
 		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Column, b.Column))

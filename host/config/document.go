@@ -26,7 +26,8 @@ func newDocument(name string, src []byte, tokens ...hclsyntax.Token) *document {
 	return &document{name: name, src: src, tokens: markValues(tokens), secrets: &Secrets{}}
 }
 
-// show says that the range holds no secret, unless an address in it has a password.
+// show marks a range as safe to print, unless it contains an address with a
+// password.
 func (d *document) show(r hcl.Range) {
 	if login, _ := loginIn(string(r.SliceBytes(d.src))); login == "" {
 		d.visible = append(d.visible, r)

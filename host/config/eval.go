@@ -75,7 +75,7 @@ func (e evaluator) local(t hcl.Traversal) bool {
 		e.problem(t.SourceRange(), "Unknown local", fmt.Sprintf("There is no local %q. %s", step.Name, didYouMean(step.Name, names)))
 		return false
 	}
-	// A local that is itself wrong was reported where it stands.
+	// An invalid local was already reported at its definition.
 	return !locals.GetAttr(step.Name).RawEquals(cty.DynamicVal)
 }
 

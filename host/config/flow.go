@@ -42,7 +42,7 @@ var flowAttributes = []attribute[*Flow]{
 	{"hang_exit", cty.String, "5m", func(f *Flow, v cty.Value) error { return setHang(&f.HangExit, v) }},
 }
 
-// setPercent sets a part of 1 from a whole number of hundredths.
+// setPercent stores a whole percentage as a fraction.
 func setPercent(into *float64, v cty.Value) error {
 	var n int64
 	err := setCount(&n, v, 100)
@@ -63,7 +63,8 @@ func setStuck(into *time.Duration, v cty.Value) error {
 	return setDuration(into, v, 10*time.Second, 24*time.Hour)
 }
 
-// setHang: what is shorter could be a machine that is overloaded.
+// setHang enforces a minimum, since a shorter silence could just be an overloaded
+// machine.
 func setHang(into *time.Duration, v cty.Value) error {
 	return setDuration(into, v, 5*time.Second, 24*time.Hour)
 }

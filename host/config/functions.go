@@ -14,14 +14,14 @@ import (
 // sensitive marks a value that must not be shown.
 type sensitive struct{}
 
-// Env is what a pipeline file may read of the world.
+// Env gives a pipeline file access to the environment and to files.
 type Env struct {
 	// LookupEnv is os.LookupEnv.
 	LookupEnv func(name string) (string, bool)
 	// ReadFile is os.ReadFile. Relative paths are relative to the directory
 	// that twg was started in.
 	ReadFile func(path string) ([]byte, error)
-	// Mode is the permissions of what ReadFile reads; nil: nobody looks at them.
+	// Mode returns a file's permissions. If nil, they are not checked.
 	Mode func(path string) (fs.FileMode, error)
 	// NoSecrets lets env() and file() go without a value where there is none. Such
 	// a Config can be checked, and must not be run.
@@ -90,8 +90,7 @@ func fileFunction(env Env, doc *document) function.Function {
 	})
 }
 
-// nonsensitiveFunction takes the mark off: its user says that the value may be
-// shown.
+// nonsensitiveFunction removes the sensitive mark, so that the value may be shown.
 func nonsensitiveFunction(secrets *Secrets) function.Function {
 	return function.New(&function.Spec{
 		Params: []function.Parameter{{Name: "value", Type: cty.DynamicPseudoType, AllowMarked: true, AllowNull: true}},

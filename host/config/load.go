@@ -13,9 +13,9 @@ import (
 const (
 	// maxFile bounds a pipeline file, in bytes.
 	maxFile = 256 << 10
-	// maxNesting bounds what the parser, which recurses, has on its stack.
+	// maxNesting limits the parser's recursion depth.
 	maxNesting = 200
-	// maxSyntax bounds the problems of a text that is no pipeline file.
+	// maxSyntax limits the number of syntax errors reported.
 	maxSyntax = 50
 )
 
@@ -103,15 +103,14 @@ func (d *decoder) labels(b *hclsyntax.Block, want ...string) []string {
 	return out
 }
 
-// CheckSyntax reports what keeps a text from being read at all. It looks
-// neither at names nor at values.
+// CheckSyntax reports syntax errors only, without checking names or values.
 func CheckSyntax(filename string, src []byte) Diagnostics {
 	_, d := parse(filename, src)
 	return d.diags
 }
 
-// parse reads a text's form. The body is nil if it has errors: what a broken
-// file still yields would be followed by problems that are not there.
+// parse returns a nil body on syntax errors, since decoding a partial body would
+// report spurious problems.
 func parse(filename string, src []byte) (*hclsyntax.Body, *decoder) {
 	start := hcl.Range{Filename: filename, Start: hcl.InitialPos, End: hcl.InitialPos}
 	if len(src) > maxFile {
@@ -120,7 +119,7 @@ func parse(filename string, src []byte) (*hclsyntax.Body, *decoder) {
 			fmt.Sprintf("A pipeline file may have at most %d bytes. Split it: twg validate takes several files.", maxFile))
 		return nil, d
 	}
-	if why := unreadable(src); why != "" {
+	if why := describeEncoding(src); why != "" {
 		d := &decoder{doc: newDocument(filename, nil)}
 		d.problem(start, "File not saved as plain text", why)
 		return nil, d

@@ -58,8 +58,8 @@ func (r *localsReader) block(b *hclsyntax.Block) {
 	}
 }
 
-// resolve evaluates what the local uses, then the local. One that is wrong
-// stays unknown, and what uses it says nothing.
+// resolve evaluates a local after its dependencies. An invalid local stays unknown,
+// and its users report no further errors.
 func (r *localsReader) resolve(name string) {
 	a, ok := r.attrs[name]
 	if !ok || r.state[name] == localDone {

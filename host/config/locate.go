@@ -19,8 +19,8 @@ type ContractProblem struct {
 	Offset int
 }
 
-// Locate points a problem into the file. It returns nothing for one that may
-// only follow from a mistake that Load has reported.
+// Locate maps a problem to its place in the file. It returns nothing if the problem
+// may be a consequence of an error that Load reported.
 func (c *Config) Locate(p ContractProblem) Diagnostics {
 	k := c.Contract(p.Contract)
 	if k == nil {

@@ -13,9 +13,8 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// FromPlugin puts a plugin's own diagnostics where the settings stand that
-// they are about. It leaves out what follows from a setting that the plugin did
-// not get as it was meant.
+// FromPlugin attaches a plugin's diagnostics to the settings they concern. It omits
+// those caused by settings that could not be passed on as intended.
 func (s *Settings) FromPlugin(ds sdk.Diagnostics) Diagnostics {
 	var out Diagnostics
 	for _, d := range ds {
@@ -26,8 +25,8 @@ func (s *Settings) FromPlugin(ds sdk.Diagnostics) Diagnostics {
 	return out
 }
 
-// Complete reports whether CheckSettings found all settings as they were meant.
-// If not, what the plugin says that it can do may be wrong.
+// Complete reports whether CheckSettings could read every setting. If not, the
+// plugin's capabilities may be wrong.
 func (s *Settings) Complete() bool { return len(s.unread) == 0 }
 
 // concerns reports whether a diagnostic is about a setting, what it is a part of

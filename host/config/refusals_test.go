@@ -40,7 +40,7 @@ func (r *rawFirst) check() Diagnostics {
 }
 
 // Each rule refuses what breaks it, and nothing else does. A message names the
-// sink (for R4 the source), what is missing and the way out.
+// sink (or the source), what is missing and the way out.
 func TestRefusals(t *testing.T) {
 	refused(t, map[string]refusal{
 		"no rule": {func(*rawFirst) {}, nil},

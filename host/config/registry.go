@@ -45,7 +45,7 @@ func (d *decoder) addRegistry(c *Config, b *hclsyntax.Block) {
 	at := decodeBlock(d, b, registryAttributes, r, "url")
 	d.doc.secrets.add(r.Password)
 	d.doc.secrets.add(r.Token)
-	d.doc.secrets.learnText(r.URL, false, true)
+	d.doc.secrets.classifyText(r.URL, false, true)
 	if at.doubtful || !d.checkLogin(at) {
 		*r = spec.Registry{Name: r.Name, URL: standInURL}
 	}

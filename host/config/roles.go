@@ -8,10 +8,9 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// CheckRoles holds a pipeline's roles against what its plugins can do with
-// the settings that they were given (R1 to R4). nil capabilities are those of
-// a plugin that was not asked or could not be; what depends on them is left
-// out. sinks has one entry for each of p.Sinks.
+// CheckRoles checks that each plugin, as configured, has the capabilities that its
+// role needs. Checks are skipped for a plugin whose capabilities are nil. sinks has
+// one entry for each of p.Sinks.
 func CheckRoles(p *Pipeline, source *sdk.Capabilities, sinks []*sdk.Capabilities) Diagnostics {
 	c := roleCheck{p: p}
 	for i, s := range p.Sinks {
@@ -19,7 +18,7 @@ func CheckRoles(p *Pipeline, source *sdk.Capabilities, sinks []*sdk.Capabilities
 		case i >= len(sinks) || sinks[i] == nil:
 		case s.Gates():
 			c.gate(s, sinks[i])
-			c.origins(source, s, sinks[i])
+			c.checkResumable(source, s, sinks[i])
 		default:
 			c.secondary(s, sinks[i])
 		}
@@ -42,7 +41,8 @@ func (c *roleCheck) problem(at place, attr, summary, detail string) {
 	c.diags = append(c.diags, at.doc.errorAt(at.at(attr), summary, detail))
 }
 
-// gate checks the sink on whose word positions are committed (R1).
+// gate checks the gating sink, which must be durable because positions are committed
+// on its receipts.
 func (c *roleCheck) gate(s *Sink, caps *sdk.Capabilities) {
 	switch {
 	case !caps.Durable && s.Role == SinkPrimaryRaw:
@@ -62,7 +62,7 @@ func (c *roleCheck) gate(s *Sink, caps *sdk.Capabilities) {
 	c.gateSize(s, caps)
 }
 
-// raw checks what the others are rebuilt from (R1).
+// raw checks that the secondaries can be rebuilt from the primary-raw sink.
 func (c *roleCheck) raw(s *Sink, caps *sdk.Capabilities) {
 	if caps.Typed() {
 		c.problem(s.place, "role", "A typed sink cannot be primary-raw",
@@ -122,7 +122,7 @@ func topicMeant(name string, topics []string) string {
 	return "Take it out, or have the source read the topic."
 }
 
-// divergence refuses to go on with what the source cannot do.
+// divergence rejects an on_divergence policy that the source does not support.
 func (c *roleCheck) divergence(caps *sdk.Capabilities) {
 	if c.p.OnDivergence == OnDivergenceNewIncarnation && !caps.Renames {
 		c.problem(c.p.place, "on_divergence", "The source lacks the capability renames",
@@ -130,8 +130,10 @@ func (c *roleCheck) divergence(caps *sdk.Capabilities) {
 	}
 }
 
-// origins holds the source against the gate (R3, R4).
-func (c *roleCheck) origins(source *sdk.Capabilities, gate *Sink, caps *sdk.Capabilities) {
+// checkResumable checks that the pipeline can resume after a crash: the source must be able
+// to reread unless loss is accepted, and its server or the gating sink must store
+// the position.
+func (c *roleCheck) checkResumable(source *sdk.Capabilities, gate *Sink, caps *sdk.Capabilities) {
 	if c.p.Source == nil || source == nil {
 		return
 	}

@@ -6,8 +6,8 @@ import (
 	"github.com/hashicorp/hcl/v2"
 )
 
-// doubt is an attribute or block of which it is not known what the author meant:
-// it is misspelt, misplaced, or has no usable value.
+// doubt is an attribute or block whose intent is unclear: it is misspelt, misplaced,
+// or has no usable value.
 type doubt struct {
 	name string
 	line int

@@ -9,7 +9,8 @@ import (
 
 const noDurable = "The secondary lacks the capability durable"
 
-// secondary checks a sink that is not waited for (R2).
+// secondary checks a sink that does not gate. If it is not durable the file must say
+// so, because it can lose confirmed records.
 func (c *roleCheck) secondary(s *Sink, caps *sdk.Capabilities) {
 	switch {
 	case caps.Durable:
@@ -34,8 +35,8 @@ func (c *roleCheck) secondary(s *Sink, caps *sdk.Capabilities) {
 	}
 }
 
-// targets refuses a secondary that writes where another sink of the pipeline
-// does: what one of them lacks could not be told.
+// targets rejects a secondary that shares its target with another sink, since their
+// coverage could not be told apart.
 func (c *roleCheck) targets(sinks []*sdk.Capabilities) {
 	for i, s := range c.p.Sinks {
 		for j, o := range c.p.Sinks {

@@ -59,7 +59,7 @@ func (s *Secrets) addImported(value string) {
 	}
 }
 
-// reveal takes a value back: the file's author says that it may be shown.
+// reveal stops hiding a value that the file's author declared safe to show.
 func (s *Secrets) reveal(value string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -71,9 +71,8 @@ func (s *Secrets) reveal(value string) {
 	}
 }
 
-// spellings are the ways in which a text stands in output: as it is, and
-// quoted as Go and as JSON do it, twice at most (an error that quotes it, in a
-// log that quotes the error). Only what needs escapes has more than one.
+// spellings returns the forms a text can take in output: verbatim, and Go- or
+// JSON-quoted up to twice (by an error, then by the log).
 func spellings(text string) []string {
 	out := []string{text}
 	for range 2 {

@@ -10,19 +10,19 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// learn sorts the strings of a plugin's setting into secrets and plain text.
-func (s *Secrets) learn(a sdk.Attribute, v cty.Value) {
+// classify sorts the strings of a plugin's setting into secrets and plain text.
+func (s *Secrets) classify(a sdk.Attribute, v cty.Value) {
 	v, marked := v.UnmarkDeepWithPaths()
 	_ = cty.Walk(v, func(path cty.Path, e cty.Value) (bool, error) {
 		if e.Type() == cty.String && e.IsKnown() && !e.IsNull() {
 			imported := slices.ContainsFunc(marked, func(m cty.PathValueMarks) bool { return path.HasPrefix(m.Path) })
-			s.learnText(e.AsString(), isSensitive(a, path), imported)
+			s.classifyText(e.AsString(), isSensitive(a, path), imported)
 		}
 		return true, nil
 	})
 }
 
-func (s *Secrets) learnText(text string, sensitive, imported bool) {
+func (s *Secrets) classifyText(text string, sensitive, imported bool) {
 	login, password := loginIn(text)
 	s.add(login)
 	switch {

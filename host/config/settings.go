@@ -27,8 +27,8 @@ type Settings struct {
 	unread [][]string
 }
 
-// CheckSettings holds a config block against its plugin's schema. The settings
-// may be given to the plugin only if there is no error; they hold secrets.
+// CheckSettings validates a config block against its plugin's schema. The result
+// contains secrets, and may go to the plugin only if there is no error.
 func CheckSettings(s *Settings, schema []sdk.Attribute) (sdk.Settings, Diagnostics) {
 	c := settingsCheck{Settings: s, out: map[string]json.RawMessage{}}
 	s.unread = nil
@@ -92,7 +92,7 @@ func (c *settingsCheck) attribute(a sdk.Attribute) {
 		c.meant = append(c.meant, a.Name)
 		return
 	}
-	c.doc.secrets.learn(a, v)
+	c.doc.secrets.classify(a, v)
 	v, _ = v.UnmarkDeep()
 	c.convert(a, got, v, want)
 }

@@ -13,15 +13,15 @@ import (
 	"github.com/zclconf/go-cty/cty/convert"
 )
 
-// spot is a value inside a setting: where it stands and what it is called.
+// spot is the location and name of a value inside a setting.
 type spot struct {
 	expr hclsyntax.Expression
 	name string
 }
 
-// shape reports everything about v that does not fit the type, each where it
-// stands, and whether all of it fits. cty's own conversion would leave out what
-// an object does not know, and with it a setting that was misspelt.
+// shape reports each place where v does not fit the type, and returns whether all of
+// it fits. cty's own conversion would silently drop unknown attributes, hiding
+// misspelt settings.
 func (c *settingsCheck) shape(at spot, v cty.Value, want cty.Type) bool {
 	if v.IsNull() || !v.IsKnown() {
 		return true
@@ -89,7 +89,7 @@ func (c *settingsCheck) each(at spot, elements map[string]cty.Value, want func(s
 	return ok
 }
 
-// keyRange is where a name stands literally in an object.
+// keyRange returns the range of a literal key in an object.
 func keyRange(expr hclsyntax.Expression, name string) (hcl.Range, bool) {
 	x, ok := expr.(*hclsyntax.ObjectConsExpr)
 	if !ok {

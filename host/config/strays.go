@@ -32,7 +32,7 @@ func (c *settingsCheck) strays(schema []sdk.Attribute) {
 func (c *settingsCheck) unknown(a *hclsyntax.Attribute, known []string) {
 	meant, advice := closest(a.Name, known), didYouMean(a.Name, known)
 	switch {
-	case c.ofOuter(a.Name):
+	case c.isOuterAttribute(a.Name):
 		meant, advice = a.Name, "It is an attribute of the sink block: move it up, out of config."
 	case slices.Contains(namesOf(pipelineAttributes), a.Name):
 		meant, advice = a.Name, "It is an attribute of the pipeline block: move it up there."
@@ -42,8 +42,8 @@ func (c *settingsCheck) unknown(a *hclsyntax.Attribute, known []string) {
 	c.problem(a.NameRange, "Unknown setting", fmt.Sprintf("The plugin has no setting %q. %s", a.Name, advice))
 }
 
-// ofOuter reports whether the block around config has such an attribute.
-func (c *settingsCheck) ofOuter(name string) bool {
+// isOuterAttribute reports whether the block around config has such an attribute.
+func (c *settingsCheck) isOuterAttribute(name string) bool {
 	return c.outer.Type == "sink" && slices.Contains(namesOf(sinkAttributes), name)
 }
 
@@ -52,7 +52,7 @@ func (c *settingsCheck) besideConfig(known []string) {
 	for name := range c.outer.Body.Attributes {
 		if name == "config" {
 			c.meant = append(c.meant, known...)
-		} else if !c.ofOuter(name) {
+		} else if !c.isOuterAttribute(name) {
 			c.meant = append(c.meant, name)
 		}
 	}

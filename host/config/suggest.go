@@ -17,8 +17,8 @@ func didYouMean(name string, candidates []string) string {
 	return "There are: " + strings.Join(candidates, ", ") + "."
 }
 
-// Guess is a question for the candidate that name was probably meant to be, to
-// stand before another sentence; empty if none is near.
+// Guess returns a "Did you mean" sentence for the closest candidate, or "" if none
+// is close.
 func Guess(name string, candidates []string) string {
 	if best := closest(name, candidates); best != "" {
 		return fmt.Sprintf("Did you mean %q? ", best)
@@ -26,8 +26,8 @@ func Guess(name string, candidates []string) string {
 	return ""
 }
 
-// closest returns the candidate within two slips of name, or one that begins
-// with it, whatever their case; empty: none.
+// closest returns the candidate that is within two edits of name or begins with it,
+// ignoring case, or "" if there is none.
 func closest(name string, candidates []string) string {
 	best, distance := "", 3
 	for _, c := range candidates {

@@ -10,8 +10,8 @@ import (
 	"github.com/hashicorp/hcl/v2"
 )
 
-// The parser says what is wrong with a text's form in the terms of its grammar.
-// Where that does not tell what to write instead, these sentences do.
+// The parser describes errors in terms of its grammar. These messages replace the
+// ones that do not tell the user what to write.
 var inOtherWords = map[string]string{
 	"Missing newline after argument":        `The value ends here, and more follows. Text, durations and sizes stand in double quotes, like "30s"; what is another attribute stands on a line of its own.`,
 	"Invalid multi-line string":             `The closing quote is missing. Write it on the same line; \n stands for the end of a line.`,
@@ -26,7 +26,7 @@ var inOtherWords = map[string]string{
 
 const valueMissing = `A value is missing here, or is none. Text stands in double quotes; an environment variable is env("NAME").`
 
-// wording is what a parser's diagnostic says to people.
+// wording rephrases a parser diagnostic for users.
 func wording(x *hcl.Diagnostic) string {
 	ours, ok := inOtherWords[x.Summary]
 	if !ok || strings.HasPrefix(x.Detail, "Single quotes") {
@@ -35,9 +35,8 @@ func wording(x *hcl.Diagnostic) string {
 	return ours
 }
 
-// syntax takes over the parser's diagnostics: one a line, since what follows
-// there is about the same slip. Their details are about form; the parser has no
-// values yet.
+// syntax converts the parser's diagnostics, keeping one per line since the rest stem
+// from the same mistake. They contain no values.
 func (d *decoder) syntax(diags hcl.Diagnostics) {
 	quotes, places := false, map[int]bool{}
 	for _, x := range slices.SortedStableFunc(slices.Values(diags), causesFirst) {
@@ -55,7 +54,7 @@ func (d *decoder) syntax(diags hcl.Diagnostics) {
 		if follows {
 			continue
 		}
-		d.problem(r, x.Summary, cmp.Or(pasted(r.SliceBytes(d.doc.src)), wording(x)))
+		d.problem(r, x.Summary, cmp.Or(describeLookalike(r.SliceBytes(d.doc.src)), wording(x)))
 	}
 }
 
@@ -67,8 +66,8 @@ func causesFirst(a, b *hcl.Diagnostic) int {
 	return rank[a.Summary] - rank[b.Summary]
 }
 
-// unreadable says how an editor has saved a file wrongly as a whole; empty: it has not.
-func unreadable(src []byte) string {
+// describeEncoding describes a wrong encoding or line ending, or returns "".
+func describeEncoding(src []byte) string {
 	switch {
 	case bytes.IndexByte(src[:min(len(src), 4)], 0) >= 0:
 		return "It looks like UTF-16. Save it as UTF-8."
@@ -78,8 +77,8 @@ func unreadable(src []byte) string {
 	return ""
 }
 
-// pasted names a character that looks like the right one; empty: text is none.
-func pasted(text []byte) string {
+// describeLookalike describes a look-alike character, or returns "".
+func describeLookalike(text []byte) string {
 	switch r, size := utf8.DecodeRune(text); {
 	case strings.ContainsRune("“”„‘’", r):
 		return `This is a typographic quote. Write a straight one: ".`

@@ -9,8 +9,7 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// sharedTarget is a target that both write to, as people know it; empty: none
-// is known.
+// sharedTarget returns the display name of a target that both write to, or "".
 func sharedTarget(a, b *sdk.Capabilities) string {
 	if a == nil || b == nil {
 		return ""
@@ -42,7 +41,7 @@ func spelled(a, b *sdk.Capabilities, canonical string) string {
 	return canonical
 }
 
-// sameTargets: both write to the same place, and to no other.
+// sameTargets reports whether both write to exactly the same targets.
 func sameTargets(a, b *sdk.Capabilities) bool {
 	if len(a.CanonicalTargets) == 0 || len(b.CanonicalTargets) == 0 {
 		return slices.Equal(a.Targets, b.Targets)
@@ -50,7 +49,7 @@ func sameTargets(a, b *sdk.Capabilities) bool {
 	return slices.Equal(slices.Sorted(slices.Values(a.CanonicalTargets)), slices.Sorted(slices.Values(b.CanonicalTargets)))
 }
 
-// cleanTarget takes detours out of a path.
+// cleanTarget normalizes a path.
 func cleanTarget(target string) string {
 	for _, kind := range []string{"directory ", "file "} {
 		if path, ok := strings.CutPrefix(target, kind); ok {

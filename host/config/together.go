@@ -7,16 +7,15 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// Asked is a pipeline with what its plugins can do with its settings. nil: the
-// plugin could not be asked.
+// Asked is a pipeline with its plugins' capabilities, which are nil if a plugin
+// could not be queried.
 type Asked struct {
 	*Pipeline
 	Source, Gate *sdk.Capabilities
 }
 
-// CheckTogether holds the pipelines of a file against each other: two that are
-// given parts of the same records, and write them to different places, leave
-// each place with a part.
+// CheckTogether checks a file's pipelines against each other. Two that split the
+// same records but write to different targets would leave each target incomplete.
 func CheckTogether(pipelines []Asked) Diagnostics {
 	var diags Diagnostics
 	for i, p := range pipelines {

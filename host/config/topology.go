@@ -19,11 +19,11 @@ func (d *decoder) topology(p *Pipeline) {
 	if p.Source != nil {
 		d.acceptLoss(p)
 	}
-	d.gates(p)
-	d.recovers(p)
+	d.checkOneGate(p)
+	d.checkRecovery(p)
 	for _, s := range p.Sinks {
-		d.durability(s)
-		d.laneOf(s)
+		d.checkDurable(s)
+		d.checkLane(s)
 	}
 }
 
@@ -37,9 +37,9 @@ func (d *decoder) acceptLoss(p *Pipeline) {
 	}
 }
 
-// gates checks that exactly one sink gates (G2), and that secondaries have
-// one to be rebuilt from.
-func (d *decoder) gates(p *Pipeline) {
+// checkOneGate checks that exactly one sink gates, so that commits depend on one sink's
+// receipts, and that secondaries have a sink to be rebuilt from.
+func (d *decoder) checkOneGate(p *Pipeline) {
 	raw := slices.IndexFunc(p.Sinks, func(s *Sink) bool { return s.Role == SinkPrimaryRaw })
 	if others := p.Secondaries(); raw < 0 && len(others) > 0 {
 		d.problem(others[0].at("role"), "Secondary without primary-raw",
@@ -58,9 +58,8 @@ func (d *decoder) gates(p *Pipeline) {
 	}
 }
 
-// recovers checks that there is something to rebuild where the file speaks of
-// it.
-func (d *decoder) recovers(p *Pipeline) {
+// checkRecovery checks that a pipeline that configures recovery has something to rebuild.
+func (d *decoder) checkRecovery(p *Pipeline) {
 	if len(p.Secondaries()) > 0 {
 		return
 	}
@@ -74,8 +73,9 @@ func (d *decoder) recovers(p *Pipeline) {
 	}
 }
 
-// durability checks what a sink block says about itself (R1).
-func (d *decoder) durability(s *Sink) {
+// checkDurable checks a sink's durable attribute: commits are safe only if the gating
+// sink is durable.
+func (d *decoder) checkDurable(s *Sink) {
 	switch {
 	case s.Role == SinkPrimaryRaw && (s.Durable == nil || !*s.Durable):
 		d.problem(s.at("durable"), "primary-raw needs durable = true",
@@ -89,8 +89,8 @@ func (d *decoder) durability(s *Sink) {
 // reservedLanes are names under which coverage is kept already, or will be.
 var reservedLanes = []string{sdk.LaneRaw, "quarantine", "audit"}
 
-// laneOf checks what only a secondary has: a lane of its own.
-func (d *decoder) laneOf(s *Sink) {
+// checkLane checks what only a secondary has: a lane of its own.
+func (d *decoder) checkLane(s *Sink) {
 	if !s.Gates() {
 		if slices.Contains(reservedLanes, s.Name) {
 			d.problem(s.def, "Reserved name",

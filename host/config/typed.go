@@ -10,7 +10,7 @@ import (
 
 func typed(caps *sdk.Capabilities) bool { return caps != nil && caps.Typed() }
 
-// tables holds a pipeline's contracts against its source and sinks.
+// tables checks a pipeline's contracts against its source and sinks.
 func (c *roleCheck) tables(source *sdk.Capabilities, sinks []*sdk.Capabilities) {
 	if c.p.RoutesInDoubt() {
 		return

@@ -2,9 +2,8 @@ package config
 
 import "fmt"
 
-// CheckDelays warns of pipelines that wait longer for their sink, on purpose,
-// than the file allows before it is called stuck or not ready: a sink that
-// confirms when it closes a file may say nothing for max_ack_delay.
+// CheckDelays warns if max_ack_delay exceeds the thresholds for stuck or unready. A
+// sink that confirms on closing a file may be silent for that long.
 func CheckDelays(c *Config) Diagnostics {
 	var diags Diagnostics
 	for _, p := range c.Pipelines {
@@ -25,9 +24,9 @@ func CheckDelays(c *Config) Diagnostics {
 	return diags
 }
 
-// CheckMemory warns of a memory_limit below what host and plugins usually take
-// with full buffers: the pipelines would be under pressure for good. usual is in
-// bytes; text writes bytes for people.
+// CheckMemory warns if memory_limit is below the usual use with full buffers, which
+// would keep the pipelines under constant pressure. usual is in bytes, and text
+// formats a byte count.
 func CheckMemory(c *Config, usual int64, text func(int64) string) Diagnostics {
 	if c.MemoryLimit <= 0 || c.MemoryLimit >= usual || c.top.doc == nil {
 		return nil

@@ -47,8 +47,7 @@ func writeSnippet(b *strings.Builder, d Diagnostic) {
 	b.WriteByte('\n')
 }
 
-// blank is as wide as r: a tab stays one, so that the mark stands below what
-// it means.
+// blank returns whitespace as wide as r. Tabs stay tabs so that the marker lines up.
 func blank(r rune) rune {
 	if unicode.IsSpace(r) {
 		return r

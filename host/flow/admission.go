@@ -6,21 +6,20 @@ import "time"
 type AdmissionConfig struct {
 	// Budget is what may be held.
 	Budget int64
-	// Overdraft is what one frame may pass the budget by. A record that does not
-	// fit into what is left is so seen at all; one that passes this too is
-	// oversized.
+	// Overdraft is how far one frame may exceed the budget, so that a record larger than
+	// the remainder can still arrive. Beyond that it is oversized.
 	Overdraft int64
-	// ItemOverhead is what is kept beside a frame with one span, SpanOverhead for
-	// each further one, RowOverhead beside each row.
+	// ItemOverhead is the bookkeeping for a frame with one span, SpanOverhead for each
+	// further span, and RowOverhead for each row.
 	ItemOverhead, SpanOverhead, RowOverhead int64
-	// RecordSize is record_size_est_bytes: the least that a record is taken for,
-	// and what the first one is expected to be.
+	// RecordSize is record_size_est_bytes: the minimum charge for a record, and the
+	// expected size of the first.
 	RecordSize int64
 	WarmUp     WarmUp
 }
 
-// WarmUp: a host that starts before a deep backlog must not read at full
-// capacity before it knows what the records expand to (F5).
+// WarmUp keeps a host that starts on a deep backlog from reading at full speed
+// before it knows how much the records expand.
 type WarmUp struct {
 	// Fraction of the budget to begin with; 1: no warm-up.
 	Fraction float64
@@ -30,11 +29,11 @@ type WarmUp struct {
 	Timeout time.Duration
 }
 
-// Admission is a semaphore in bytes of what is held. Credit that was granted to
-// the source and not used is reserved as what it is expected to expand to; what
-// has come is charged as what it takes. It never blocks: who owns it waits for
-// batches and receipts in one select, so that a full budget stops no receipt
-// (F7), and grants what Grantable says. Not safe for concurrent use.
+// Admission is a byte semaphore for the data in the host. Unused credit is reserved
+// at its expected expansion, and received frames are charged at their real size. It
+// never blocks, because a full budget must not hold up the receipts that free it:
+// the owner waits for batches and receipts in one select, and grants what Grantable
+// returns. Not safe for concurrent use.
 type Admission struct {
 	cfg      AdmissionConfig
 	fraction float64 // of the budget that pressure leaves
@@ -58,7 +57,7 @@ type Stream struct {
 	i int // in Admission.streams
 }
 
-// Verdict is what becomes of a batch that has come.
+// Verdict is the admission decision for a received batch.
 type Verdict uint8
 
 const (
@@ -90,7 +89,7 @@ func (a *Admission) Join() *Stream {
 	return s
 }
 
-// Leave ends it. A stream that was never joined, or has left, does nothing.
+// Leave stops counting a stream. It does nothing if the stream is not joined.
 func (a *Admission) Leave(s *Stream) {
 	if s == nil || s.i < 0 {
 		return
@@ -102,7 +101,7 @@ func (a *Admission) Leave(s *Stream) {
 	a.streams, s.i, a.loose = a.streams[:last], -1, true
 }
 
-// Sample says what a delivered byte of the stream took.
+// Sample records the memory used per delivered byte of the stream.
 func (a *Admission) Sample(s *Stream, ratio float64) {
 	before, seen := s.Ratio(), s.Seen()
 	s.Add(ratio)
@@ -111,8 +110,8 @@ func (a *Admission) Sample(s *Stream, ratio float64) {
 	a.ratio, a.seen = max(a.ratio, s.Ratio()), max(a.seen, s.Seen())
 }
 
-// Charge is what a frame with that many rows and spans takes of the budget. Alone
-// of all methods, any goroutine may call it.
+// Charge returns the budget cost of a frame with that many rows and spans. It is the
+// only method that is safe for concurrent use.
 func (a *Admission) Charge(frame int64, rows, spans int) int64 {
 	return max(frame+a.cfg.ItemOverhead+a.names(spans)+int64(rows)*a.cfg.RowOverhead, int64(rows)*a.cfg.RecordSize)
 }
@@ -186,9 +185,8 @@ func (a *Admission) Limit() int64 {
 	return max(1, int64(float64(a.cfg.Budget)*f))
 }
 
-// Ahead bounds the credit that the source may have in hand, and so what its
-// broker sends ahead (F9). It is small, because what the bytes expand to is an
-// estimate.
+// Ahead limits the source's outstanding credit, and so how much its broker sends
+// ahead. It is small because expansion is only an estimate.
 func (a *Admission) Ahead() int64 {
 	l := a.Limit()
 	if !Guarded {
@@ -197,7 +195,8 @@ func (a *Admission) Ahead() int64 {
 	return max(l/8, min(l, 1<<20))
 }
 
-// crumb is what is not worth a message while the source still has credit.
+// crumb is the size below which a grant is not worth a message while the source
+// still has credit.
 const crumb = 1 << 20
 
 // Grantable is what the source may be granted now. Crumbs are saved up, so that
@@ -244,7 +243,7 @@ func (a *Admission) Granted(now time.Time, n int64) {
 	a.credit += n
 }
 
-// ForgetCredit: the source that had it is gone.
+// ForgetCredit drops the outstanding credit after the source has gone.
 func (a *Admission) ForgetCredit() { a.credit = 0 }
 
 // Used is what is charged, Frames the bytes of the frames alone, Credit what is

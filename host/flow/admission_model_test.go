@@ -135,7 +135,7 @@ func (m *admissionModel) check(t *rapid.T) {
 	if a.Frames() != frames || a.Used() != used || a.Credit() != m.credit {
 		t.Fatalf("frames %d, used %d, credit %d; want %d, %d, %d", a.Frames(), a.Used(), a.Credit(), frames, used, m.credit)
 	}
-	if frames+max(m.credit, 0) > m.budget+modelOverdraft { // INV5
+	if frames+max(m.credit, 0) > m.budget+modelOverdraft { // memory must stay within the budget
 		t.Fatalf("%d held and %d granted, with a budget of %d and one frame of %d", frames, m.credit, m.budget, modelOverdraft)
 	}
 	if len(m.list) == 0 && m.credit <= 0 && a.Grantable() == 0 {

@@ -40,7 +40,7 @@ func TestWarmUpEnds(t *testing.T) {
 	}
 }
 
-// F5, F6: what a record gets that does not fit into what can be granted now.
+// What a record gets that does not fit into what can be granted now.
 func TestLargeRecord(t *testing.T) {
 	warmUp := WarmUp{Fraction: .25, Acks: 10, Timeout: time.Hour}
 	for _, c := range []struct {
@@ -96,7 +96,7 @@ func TestRecordSizeIsSeedAndFloor(t *testing.T) {
 	}
 }
 
-// F9: credit is reserved as what it is expected to expand to.
+// Credit is reserved as what it is expected to expand to.
 func TestCreditFollowsTheRatio(t *testing.T) {
 	a := NewAdmission(AdmissionConfig{Budget: 8 * mib, WarmUp: WarmUp{Fraction: 1}})
 	if got := a.Grantable(); got != mib {
@@ -122,7 +122,7 @@ func TestCreditFollowsTheRatio(t *testing.T) {
 	}
 }
 
-// INV5: a sink is away while records trickle in, one in a frame. What is kept
+// A sink is away while records trickle in, one in a frame. What is kept
 // beside the frames counts, so that their number is bounded too.
 func TestSmallFramesFillTheBudget(t *testing.T) {
 	const frame, limit = 400, 64 * mib

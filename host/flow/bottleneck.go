@@ -5,10 +5,10 @@ import (
 	"time"
 )
 
-// Bottleneck tells that the sink is what everything waits for: the budget is
-// used up again and again while memory is not the matter (F8). It judges a mean
-// over some seconds, because a sink that confirms whole files fills and empties
-// the budget all the time. Not safe for concurrent use.
+// Bottleneck detects that the sink limits throughput: the budget keeps running out
+// while memory is low. It averages over several seconds, because a sink that
+// confirms whole files constantly fills and empties the budget. Not safe for
+// concurrent use.
 type Bottleneck struct {
 	mean float64
 	last time.Time

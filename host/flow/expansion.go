@@ -5,7 +5,7 @@ import "math"
 const (
 	// sampleSize bounds what an Expansion remembers.
 	sampleSize = 128
-	// enoughSamples: with fewer the conservative ratio holds.
+	// Below enoughSamples, the conservative ratio applies.
 	enoughSamples = 16
 	// octaves and steps span the ratios from 1 to 4096, each step at most an
 	// eighth wider than the one before.

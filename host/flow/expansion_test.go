@@ -8,7 +8,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// INV5: the estimate lies at the p95 of the newest samples or at most an eighth
+// The estimate lies at the p95 of the newest samples or at most an eighth
 // above it, whatever the samples are.
 func TestExpansionAgainstASort(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {

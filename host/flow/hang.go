@@ -7,20 +7,19 @@ type HangConfig struct {
 	Warn, Unhealthy, Exit time.Duration
 }
 
-// DefaultHang has the defaults. A turn of a loop takes microseconds, and waits
-// for nobody: even a quarter of a minute is a bug.
+// DefaultHang holds the defaults. A loop iteration takes microseconds and never
+// blocks, so even 15 seconds of silence is a bug.
 var DefaultHang = HangConfig{Warn: 15 * time.Second, Unhealthy: time.Minute, Exit: 5 * time.Minute}
 
-// HangLook is how often to look. A look that comes later than hangLate finds
-// that its own process has not run: it was stopped, the machine slept or had no
-// time. Then the loop had none either, and the time does not count.
+// HangLook is the polling interval. A poll later than hangLate means that the whole
+// process was suspended or starved, so that time is not held against the loop.
 const (
 	HangLook = time.Second
 	hangLate = 3 * HangLook
 )
 
-// Hang tells that a loop moves no more, from outside of it. Stuck is part of
-// the loop, and falls silent with it. Not safe for concurrent use.
+// Hang detects a frozen loop from outside. Stuck cannot, because it runs inside the
+// loop. Not safe for concurrent use.
 type Hang struct {
 	cfg    HangConfig
 	level  Level
@@ -32,9 +31,8 @@ type Hang struct {
 // NewHang returns a detector that suspects nothing.
 func NewHang(cfg HangConfig) *Hang { return &Hang{cfg: cfg} }
 
-// Look takes how many signs of life there were, and returns the level. Call it
-// every HangLook. leave is for how much longer than usual the loop may be
-// silent, because it is closing what is open. One sign of life ends all
+// Look takes the heartbeat count and returns the level. Call it every HangLook.
+// leave is extra silence allowed during shutdown. One heartbeat clears all
 // suspicion.
 func (h *Hang) Look(now time.Time, beats uint64, leave time.Duration) Level {
 	passed := now.Sub(h.last)

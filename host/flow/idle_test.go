@@ -60,7 +60,7 @@ func TestIdleStreamsCostNothing(t *testing.T) {
 	}
 }
 
-// INV5: idle streams that wake, and are as bad as feared, pass the budget by no
+// Idle streams that wake, and are as bad as feared, pass the budget by no
 // more than what one frame may.
 func TestIdleStreamsThatWake(t *testing.T) {
 	for _, budget := range []int64{64 << 10, 256 << 10, 2 * mib, 8 * mib, 64 * mib, 512 * mib} {

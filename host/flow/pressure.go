@@ -2,7 +2,7 @@ package flow
 
 import "time"
 
-// State is how hard the gating path is pressed (F1).
+// State is the level of backpressure on the gating path.
 type State uint8
 
 const (
@@ -23,15 +23,14 @@ func States() []State { return []State{Normal, Degraded, Critical, Recovery} }
 // fractions of the batch size, and of the budget, in each state.
 var fractions = [states]float64{Normal: 1, Degraded: .5, Critical: .25, Recovery: .75}
 
-// Reading is what the machine looks at. All of it is the gating path's alone
-// (F1a): no other lane's buffer or failure ever stands here.
+// Reading is the machine's input. It covers only the gating path, because a
+// secondary must never slow the source.
 type Reading struct {
-	// Memory is what host and plugins have resident, as a part of what they may
-	// have; 0: not known.
+	// Memory is the resident memory of host and plugins as a fraction of their limit, or
+	// 0 if unknown.
 	Memory float64
-	// Fill is the part of the budget that waits for the gating sink to take it.
-	// It should be what stood there all the time since the last reading, not what
-	// came and went.
+	// Fill is the fraction of the budget queued for the gating sink. It should be the
+	// minimum since the last reading, so that bursts do not count.
 	Fill float64
 	// Held is the part of the budget that is held, at the sink too: the working
 	// set.
@@ -47,19 +46,19 @@ type PressureConfig struct {
 	// Margin is how far below a threshold a reading must fall before it counts
 	// as below.
 	Margin float64
-	// Empty: with less than this held and waiting, memory is the allocator's
-	// garbage and no pressure (F2).
+	// With less than Empty held and queued, high memory is allocator garbage, which
+	// pausing the source would not free.
 	Empty float64
 	// CalmDown is how long a critical condition must be gone before Critical
 	// ends, ClearFor how long all conditions must be before Recovery begins, and
 	// RecoverFor how long that lasts.
 	CalmDown, ClearFor, RecoverFor time.Duration
-	// Forget: what becomes worse within this time after it had become better is a
-	// relapse, and the next way back takes longer. Later, all relapses are forgotten.
+	// Getting worse within Forget of an improvement is a relapse, which slows the next
+	// recovery. After that time, relapses are forgotten.
 	Forget time.Duration
 }
 
-// DefaultPressure has the thresholds of F1 and F2.
+// DefaultPressure holds the default thresholds.
 var DefaultPressure = PressureConfig{
 	MemoryDegraded: .80, MemoryCritical: .90, FillDegraded: .70, FillCritical: .90, Margin: .05, Empty: .05,
 	CalmDown: 5 * time.Second, ClearFor: 30 * time.Second, RecoverFor: time.Minute, Forget: 10 * time.Minute,
@@ -85,13 +84,12 @@ type rule struct {
 	to          State
 }
 
-// The whole machine. Recovery is a state and not a step: to go straight back to
-// Normal fills everything up again, and that is a sawtooth.
+// The complete state machine. Recovery is a state of its own because going straight
+// back to Normal would refill everything and cause a sawtooth.
 //
-// So is a state that leaves more, and by that brings back what the one before has
-// ended: memory follows what is held. Hence relapses make the way back longer. That
-// goes far while readings are only not critical, since the load may be the same; once
-// all is clear, the way back stays short.
+// Any easing can bring the pressure back, since memory follows what is held, so
+// relapses slow the way back. The delay grows long while readings are merely below
+// critical, as the load may be unchanged, and stays short once all is clear.
 var rules = []rule{
 	{Normal, Dire, Dire, nil, 0, Critical},
 	{Normal, Pressed, Pressed, nil, 0, Degraded},
@@ -157,10 +155,9 @@ func (p *Pressure) noteRelapse(now time.Time, better bool) {
 	p.eased = time.Time{}
 }
 
-// see judges a reading. What has begun ends only a margin lower. Degraded leaves
-// the channel half of the budget: it is as full as before with half as much in
-// it. Otherwise a sink that is always slower than the source would end the state
-// by the state's own doing, and begin it again, for as long as it catches up.
+// see classifies a reading, with a margin of hysteresis. Degraded halves the budget,
+// so half as much queued counts as equally full. Otherwise a sink that is always
+// slower than the source would flip in and out of that state.
 func (p *Pressure) see(now time.Time, r Reading) {
 	var critical, degraded float64
 	full := p.cfg.FillDegraded
@@ -218,8 +215,8 @@ func (p *Pressure) Fraction() float64 { return fractions[p.state] }
 // does not run dry before the state ends.
 func (p *Pressure) Paused() bool { return p.state == Critical && p.seen == Dire }
 
-// Stale reports whether the last reading's memory was high and counted for
-// nothing, because hardly anything is held (F2).
+// Stale reports whether the last reading's high memory was ignored because little
+// data is held.
 func (p *Pressure) Stale() bool { return p.stale }
 
 // Changes counts changes of state.

@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// Every threshold of F1 and F2, a hair on each side of it, from each state.
+// Every threshold, a hair on each side of it, from each state.
 func TestPressureThresholds(t *testing.T) {
 	const e = 1e-9
 	busy := func(memory, fill float64) Reading { return Reading{Memory: memory, Fill: fill, Held: 1} }

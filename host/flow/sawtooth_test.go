@@ -44,7 +44,7 @@ func (l *load) run(p *Pressure, from, to time.Duration) int64 {
 	return p.Changes() - before
 }
 
-// F1: whatever memory does with what is held, no state brings back the one
+// Whatever memory does with what is held, no state brings back the one
 // before again and again: in the long run there is no more than one change a minute.
 // The sink has as much to do as without that. Once the load is gone, all is normal
 // within five minutes.

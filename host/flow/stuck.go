@@ -2,7 +2,7 @@ package flow
 
 import "time"
 
-// Level is how sure the detector is that nothing will ever move again (F3).
+// Level is the detector's confidence that the pipeline is deadlocked.
 type Level uint8
 
 const (
@@ -46,8 +46,8 @@ type Signs struct {
 	// Work: there is something to do: records are in flight, or the source is
 	// behind its end. A pipeline that has nothing to do is not stuck.
 	Work bool
-	// Failing: the sink is away, or refuses what it is sent. That is no deadlock,
-	// and another process would find the same sink.
+	// Failing means that the sink is down or refusing writes. That is not a deadlock,
+	// and a restart would not help.
 	Failing bool
 }
 
@@ -67,9 +67,8 @@ type Stuck struct {
 // NewStuck returns a detector that suspects nothing.
 func NewStuck(cfg StuckConfig) *Stuck { return &Stuck{cfg: cfg} }
 
-// maxGap is the most that passes between two looks of a host that runs. After a
-// longer time the host itself stood still, as a container that was frozen does:
-// that nothing became durable meanwhile is no sign.
+// maxGap is the longest interval between observations on a running host. A longer
+// one means that the host was suspended, so the lack of progress proves nothing.
 const maxGap = 10 * time.Second
 
 // Observe looks at the signs and returns the level. Call it every second or

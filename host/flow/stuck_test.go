@@ -159,7 +159,7 @@ func TestStuckAgainstTheModel(t *testing.T) {
 	})
 }
 
-// F8: a budget that is used up while memory is low is the sink's; a burst is
+// A budget that is used up while memory is low is the sink's; a burst is
 // not, and neither is a sink that confirms whole files as they fill.
 func TestBottleneck(t *testing.T) {
 	for _, c := range []struct {

@@ -7,8 +7,7 @@ import (
 	"strings"
 )
 
-// noLimit: from here on a version 1 group has none; it says so by the largest
-// number of pages.
+// noLimit is the threshold above which a cgroup v1 limit means unlimited.
 const noLimit = 1 << 60
 
 // cgroupLimit is the smallest limit of the host's group and those above it; 0:
@@ -35,20 +34,20 @@ func (r *Reader) cgroupLimit() int64 {
 func (r *Reader) limitOf(hierarchy, controllers, group string) int64 {
 	switch {
 	case hierarchy == "0" && controllers == "":
-		return r.leastAbove(group, "memory.max", "sys/fs/cgroup", "sys/fs/cgroup/unified")
+		return r.smallestLimitUpward(group, "memory.max", "sys/fs/cgroup", "sys/fs/cgroup/unified")
 	case strings.Contains(","+controllers+",", ",memory,"):
-		return r.leastAbove(group, "memory.limit_in_bytes", "sys/fs/cgroup/memory")
+		return r.smallestLimitUpward(group, "memory.limit_in_bytes", "sys/fs/cgroup/memory")
 	}
 	return 0
 }
 
-// leastAbove goes from a group up to the root of what is mounted. A group that
-// is not there is that of another namespace: a container sees its own as root.
-func (r *Reader) leastAbove(group, file string, mounts ...string) int64 {
+// smallestLimitUpward returns the smallest limit from a group up to the mount's root. A
+// missing group belongs to another namespace: a container sees its own as the root.
+func (r *Reader) smallestLimitUpward(group, file string, mounts ...string) int64 {
 	least := int64(0)
 	for _, mount := range mounts {
 		for at := path.Clean("/" + group); ; at = path.Dir(at) {
-			if n := r.number(mount, at, file); n > 0 && (least == 0 || n < least) {
+			if n := r.readLimit(mount, at, file); n > 0 && (least == 0 || n < least) {
 				least = n
 			}
 			if at == "/" {
@@ -59,8 +58,8 @@ func (r *Reader) leastAbove(group, file string, mounts ...string) int64 {
 	return least
 }
 
-// number reads a limit; 0: there is none.
-func (r *Reader) number(mount, group, file string) int64 {
+// readLimit reads a limit; 0: there is none.
+func (r *Reader) readLimit(mount, group, file string) int64 {
 	text, err := r.file(mount, group, file)
 	if err != nil {
 		return 0

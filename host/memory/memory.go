@@ -1,6 +1,5 @@
-// Package memory reads how much memory the host and its plugins have, and how
-// much they may have. It reads Linux's /proc and cgroup files, version 2 and 1;
-// elsewhere nothing is known.
+// Package memory reads the memory use and limit of the host and its plugins from
+// Linux's /proc and cgroup (v1 and v2) files. On other systems both are unknown.
 package memory
 
 import (
@@ -14,10 +13,9 @@ type Reader struct {
 	// Root is where /proc and /sys are; empty: "/". Tests have a tree of their
 	// own.
 	Root string
-	// PIDs returns the plugins' processes that run now; nil: there are none. The
-	// host's own is always counted.
+	// PIDs, if set, returns the running plugin processes. The host is always counted.
 	PIDs func() []int
-	// Limit is memory_limit, in bytes; 0: not said.
+	// Limit is memory_limit in bytes, or 0 if unset.
 	Limit int64
 	// GoLimit is GOMEMLIMIT, in bytes; 0: not set. It counts only if nothing
 	// else is known.
@@ -28,17 +26,17 @@ type Reader struct {
 	cgroup int64 // as it was read last
 }
 
-// cgroupEvery is how many readings a cgroup's limit is good for: it changes
-// rarely, and to find it takes more than all the rest.
+// cgroupEvery is how many readings reuse a cached cgroup limit, which rarely changes
+// and is costly to find.
 const cgroupEvery = 10
 
 // Usage is what a reading has found, in bytes.
 type Usage struct {
-	// Resident is the memory of the host and its plugins that the kernel cannot
-	// take back: anonymous and shared pages, without those of program files,
-	// which each Go program would be counted for again.
+	// Resident is the memory that the kernel cannot reclaim from the host and its
+	// plugins: anonymous and shared pages. Pages of executables are left out, as they
+	// would be counted once per process.
 	Resident int64
-	// Limit is what they may have together; 0: not known.
+	// Limit is their combined limit, or 0 if unknown.
 	Limit int64
 	// From says whose limit that is: "memory_limit", "cgroup", "GOMEMLIMIT", or
 	// nothing.
@@ -53,8 +51,8 @@ func (u Usage) Ratio() float64 {
 	return float64(u.Resident) / float64(u.Limit)
 }
 
-// Read reads both. A process that has ended meanwhile counts as nothing. The
-// error is of the host's own process, which is always there.
+// Read returns the current use and limit. A plugin that has exited counts as zero;
+// only failing to read the host's own process is an error.
 func (r *Reader) Read() (Usage, error) {
 	u := r.limit()
 	resident, err := r.resident("self")
@@ -67,8 +65,7 @@ func (r *Reader) Read() (Usage, error) {
 	return u, err
 }
 
-// limit is the smaller of memory_limit and the cgroup's: passing either ends
-// badly.
+// limit returns the smaller of memory_limit and the cgroup's limit.
 func (r *Reader) limit() Usage {
 	cgroup := r.cgroupNow()
 	switch {

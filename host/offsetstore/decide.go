@@ -1,7 +1,7 @@
-// Package offsetstore holds the rules about positions that two places know:
-// the source's own server and the gating sink's store. The semantics are the
-// host's, the storage is the sink's. The rules and the loss that each prevents
-// stand in docs/internals/design.md.
+// Package offsetstore reconciles the positions kept by the source's server and by
+// the gating sink's store. The host defines the semantics and the sink provides the
+// storage. docs/internals/design.md gives the rules and the loss that each
+// prevents.
 package offsetstore
 
 import (
@@ -93,8 +93,8 @@ func withStore(a sdk.Assignment, name sdk.Stream, c committed, cov *coverage.Set
 	hole := cov.FirstHole()
 	switch {
 	case c.at > hole && !c.ours:
-		// Nobody says that twg made this commit: somebody set the offset. It
-		// is trusted, and what it skips is void.
+		// The commit is not marked as twg's, so somebody set the offset. Trust it, and void
+		// what it skips.
 		return Decision{Position: c.at, Void: coverage.Void{Interval: coverage.Interval{From: hole, Next: c.at}, Reason: coverage.Seek}}
 	case c.at > hole:
 		return Decision{Position: hole, Alarm: fmt.Sprintf(
@@ -106,10 +106,9 @@ func withStore(a sdk.Assignment, name sdk.Stream, c committed, cov *coverage.Set
 	return Decision{Resolve: initial(a, c.foreign)}
 }
 
-// AfterAll chooses where a stream starts whose records come once only: above
-// everything that raw holds. A position in a hole would be given to another
-// record, and one that raw holds would be taken for a repetition. The holes are
-// records that were on their way when somebody died, and cannot be had again.
+// AfterAll starts a stream that cannot be reread above everything that raw holds. A
+// position in a hole would be reused for a different record, and a held one would be
+// mistaken for a duplicate. The holes are records lost in flight during a crash.
 func AfterAll(s sdk.Stream, cov *coverage.Set) Decision {
 	d := Decision{Position: cov.End(), Lost: GapVoids(cov, 0, cov.End())}
 	if len(d.Lost) > 0 {
@@ -119,7 +118,7 @@ func AfterAll(s sdk.Stream, cov *coverage.Set) Decision {
 	return d
 }
 
-// initial is the query for a stream that nobody has a position of.
+// initial returns the query for a stream with no stored position.
 func initial(a sdk.Assignment, foreign bool) *sdk.Query {
 	q := &sdk.Query{Stream: a.Stream, At: a.Initial, TimestampMS: a.TimestampMS}
 	if foreign {

@@ -9,15 +9,15 @@ import (
 	"github.com/twg-io/twg/sdk/coverage"
 )
 
-// A stream is kept in the store under the name that its source gives it, but
-// for two cases. A stream that was read while its broker knew no incarnations
-// keeps the empty one when the broker names it: ids and coverage stay what they
-// are. And a stream whose log was cut and filled anew goes on under an
-// incarnation with a suffix: positions from the cut on are other records now.
+// A stream is stored under the name that its source gives it, with two exceptions.
+// One that was first read without an incarnation keeps the empty one, so that ids
+// and coverage stay valid. One whose log was truncated and rewritten continues under
+// an incarnation with a suffix, since positions from the cut on now hold different
+// records.
 
-// aliasAt is a position that no log reaches. That it is void says, of a stream
-// without an incarnation, that it was given one, and of a stream with one, that
-// it is kept without.
+// aliasAt is a position that no log reaches, used as a marker. A void there means
+// that a stream without an incarnation has been given one, or that a stream with one
+// is stored without it.
 const aliasAt = sdk.MaxPosition - 2
 
 // AliasVoid is what is recorded of both names of a stream, in one step.
@@ -36,7 +36,7 @@ func isNamed(a sdk.Assignment) bool {
 
 func isKnown(set *coverage.Set) bool { return set != nil && set.End() > 0 }
 
-// cutMark stands between an incarnation and the number of its cuts.
+// cutMark separates an incarnation from its number of cuts.
 const cutMark = "~"
 
 // split takes an incarnation apart: "x~2" is x, cut twice.
@@ -84,10 +84,10 @@ func unnamed(s sdk.Stream) sdk.Stream {
 	return s
 }
 
-// Name is how the store calls an assigned stream.
+// Name is the store's name for an assigned stream.
 type Name struct {
 	sdk.Stream
-	// Alias is of which streams AliasVoid is to be recorded before Start.
+	// Alias lists the streams for which AliasVoid must be recorded before Start.
 	Alias []sdk.Stream
 }
 

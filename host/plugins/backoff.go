@@ -1,17 +1,17 @@
 package plugins
 
 import (
+	"context"
 	"math/rand/v2"
 	"time"
 )
 
-// Backoff is how a supervisor waits before it starts a process anew. Zero
-// fields: the product's.
+// Backoff sets how long a supervisor waits before restarting a process. Zero fields
+// take their defaults.
 type Backoff struct {
 	// First is the first delay, doubled each time up to Max.
 	First, Max time.Duration
-	// Healthy is how long a process must have lived for the delay to begin
-	// with First again.
+	// Healthy is how long a process must live to reset the delay to First.
 	Healthy time.Duration
 }
 
@@ -34,8 +34,8 @@ type delays struct {
 	last time.Duration
 }
 
-// next is how long to wait after a process that lived for lived. Half of it is
-// random, so that plugins that died of one cause do not come back at once.
+// next returns the delay after a process with the given lifetime. Half of it is
+// jitter, so that plugins that died together do not restart together.
 func (d *delays) next(lived time.Duration) time.Duration {
 	switch {
 	case d.last == 0 || lived >= d.Healthy:
@@ -44,4 +44,15 @@ func (d *delays) next(lived time.Duration) time.Duration {
 		d.last = min(2*d.last, d.Max)
 	}
 	return d.last/2 + rand.N(d.last/2+1)
+}
+
+func sleep(ctx context.Context, d time.Duration) bool {
+	t := time.NewTimer(d)
+	defer t.Stop()
+	select {
+	case <-t.C:
+		return true
+	case <-ctx.Done():
+		return false
+	}
 }

@@ -9,10 +9,10 @@ import (
 	"google.golang.org/grpc/credentials"
 )
 
-// corkedTLS is TLS over a connection that sends several of its records at
-// once. TLS writes each record of 16 KiB by itself, and each write wakes the
-// plugin: a frame of 1 MiB would cost 64 of them. The configuration is asked
-// for at the handshake, because go-plugin makes it when the plugin starts.
+// corkedTLS batches TLS records into one write. TLS writes each 16 KiB record
+// separately, which would wake the plugin 64 times for a 1 MiB frame. The
+// configuration is fetched at handshake time because go-plugin creates it when the
+// plugin starts.
 type corkedTLS struct {
 	credentials.TransportCredentials // answers what does not depend on config
 	config                           func() *tls.Config
@@ -33,7 +33,8 @@ func (c corkedTLS) ClientHandshake(ctx context.Context, _ string, raw net.Conn) 
 
 func (c corkedTLS) Clone() credentials.TransportCredentials { return c }
 
-// corkingConn is the TLS connection: one Write of it is one of the other's.
+// corkingConn is a TLS connection that turns each Write into a single underlying
+// write.
 type corkingConn struct {
 	net.Conn
 	under *corkedConn
@@ -48,7 +49,7 @@ func (c *corkingConn) Write(p []byte) (int, error) {
 	return n, err
 }
 
-// corkedConn keeps what is written while it is corked.
+// corkedConn buffers writes while it is corked.
 type corkedConn struct {
 	net.Conn
 	mu     sync.Mutex

@@ -18,9 +18,9 @@ type File struct {
 	Path string
 }
 
-// Discover returns the plugins in dirs, by name: executable regular files (or
-// links to such) whose names begin with Prefix. A directory that does not
-// exist, and two files of one name, are errors.
+// Discover returns the plugins in dirs, sorted by name: executable regular files, or
+// links to them, whose names begin with Prefix. Missing directories and duplicate
+// names are errors.
 func Discover(dirs []string) ([]File, error) {
 	var all []File
 	for _, dir := range dirs {
@@ -85,7 +85,7 @@ func sameFile(a, b string) bool {
 type NotFoundError struct {
 	Name string
 	Dirs []string
-	// Have are the names of the plugins that are there.
+	// Have lists the available plugins.
 	Have []string
 }
 
@@ -97,7 +97,7 @@ func (e *NotFoundError) Error() string {
 	return fmt.Sprintf("find plugin %s: no executable file %s%s in %s; %s", e.Name, Prefix, e.Name, strings.Join(e.Dirs, ", "), have)
 }
 
-// Find returns the plugin of a name; a *NotFoundError if there is none.
+// Find returns the named plugin, or a *NotFoundError.
 func Find(dirs []string, name string) (File, error) {
 	all, err := Discover(dirs)
 	if err != nil {

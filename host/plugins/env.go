@@ -6,19 +6,18 @@ import (
 	"strings"
 )
 
-// forAll are the host's variables that every plugin gets: where programs,
-// temporary files, certificates and proxies are, and how to write for people. A
-// name that ends in * is a prefix.
-var forAll = []string{
+// sharedEnv lists the environment variables that every plugin inherits: paths,
+// certificates, proxies and locale. A trailing * matches any suffix.
+var sharedEnv = []string{
 	"PATH", "HOME", "TMPDIR", "TZ", "LANG", "LC_*", "SSL_CERT_*",
 	"HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY", "http_proxy", "https_proxy", "no_proxy",
 }
 
-// forPlugin are the variables that every client of a service is expected to
+// pluginEnv are the variables that every client of a service is expected to
 // read. They hold credentials, so only the plugin for that service gets them.
 // PGHOST, PGDATABASE and the like stay out: where records go is for the pipeline
 // file to say, not for the shell that twg was started from.
-var forPlugin = map[string][]string{
+var pluginEnv = map[string][]string{
 	"postgres":     {"PGPASSWORD", "PGPASSFILE", "PGSERVICEFILE", "PGSSL*"},
 	"kafka-source": {"AWS_*"},
 }
@@ -32,7 +31,7 @@ func environment(plugin string) []string {
 }
 
 func passes(plugin, name string) bool {
-	return slices.ContainsFunc(slices.Concat(forAll, forPlugin[plugin]), func(pattern string) bool {
+	return slices.ContainsFunc(slices.Concat(sharedEnv, pluginEnv[plugin]), func(pattern string) bool {
 		prefix, open := strings.CutSuffix(pattern, "*")
 		return name == pattern || open && strings.HasPrefix(name, prefix)
 	})

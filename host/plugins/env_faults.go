@@ -3,4 +3,4 @@
 package plugins
 
 // The fault harness tells plugins through the host where to stop.
-func init() { forAll = append(forAll, "TWG_FAULT_*") }
+func init() { sharedEnv = append(sharedEnv, "TWG_FAULT_*") }

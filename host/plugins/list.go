@@ -7,15 +7,15 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// Row is one plugin of a list: what it says it is, or why it does not work.
+// Row is a listed plugin's description, or the reason it does not work.
 type Row struct {
 	File        File
 	Description sdk.Description
 	Err         error
 }
 
-// List launches each plugin of dirs to ask what it is. A plugin that does not
-// work is a row with an error; two that call themselves alike are two.
+// List launches each plugin in dirs for its description. Broken plugins and plugins
+// that claim the same name get rows with errors.
 func List(ctx context.Context, dirs []string, opt Options) ([]Row, error) {
 	files, err := Discover(dirs)
 	if err != nil {

@@ -39,7 +39,7 @@ func NewLock(files []File) (*Lock, error) {
 	return l, nil
 }
 
-// ReadLock reads a lock file. One that does not exist is no lock: nil.
+// ReadLock reads a lock file. It returns nil if the file does not exist.
 func ReadLock(path string) (*Lock, error) {
 	f, err := os.Open(path)
 	if errors.Is(err, os.ErrNotExist) {
@@ -138,7 +138,7 @@ func (l *Lock) refuse(f File, why string) error {
 	return &sdk.Error{Op: "verify plugin " + f.Path + " against lock file " + l.path, Kind: sdk.KindFatal, Scope: sdk.ScopePlugin, Err: errors.New(why)}
 }
 
-// isScript: an interpreter opens its script anew, by its path.
+// isScript reports whether the file needs an interpreter, which reopens it by path.
 func isScript(r io.ReaderAt) bool {
 	var b [2]byte
 	n, _ := r.ReadAt(b[:], 0)

@@ -9,8 +9,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// newHclog gives go-plugin a logger that ends in the host's. What a plugin
-// logged keeps its level; what go-plugin itself has to say is for debugging.
+// newHclog forwards go-plugin's log to the host's. A plugin's lines keep their
+// level; go-plugin's own become debug lines.
 func newHclog(to *slog.Logger, w *waits) hclog.Logger {
 	l := hclog.NewInterceptLogger(&hclog.LoggerOptions{Level: hclog.Debug, Output: io.Discard})
 	l.RegisterSink(slogSink{to, w})
@@ -34,8 +34,7 @@ func (s slogSink) Accept(name string, level hclog.Level, msg string, args ...any
 	s.to.Log(context.Background(), to, msg, withoutTime(args)...)
 }
 
-// withoutTime drops what a plugin's line says about when it was written: the
-// host's own line says that too.
+// withoutTime drops a plugin's timestamp, since the host adds its own.
 func withoutTime(args []any) []any {
 	for i := 0; i+1 < len(args); i += 2 {
 		if args[i] == "timestamp" {

@@ -2,6 +2,6 @@ package plugins
 
 import "github.com/twg-io/twg/internal/wire"
 
-// ReadAhead bounds what a process sends ahead of n readers of its rows (Replay),
-// in bytes: nothing but the transport holds that back.
+// ReadAhead returns how many bytes a plugin can send ahead of n Replay readers. Only
+// the transport limits this.
 func ReadAhead(n int) int64 { return wire.ReadAhead(n) }

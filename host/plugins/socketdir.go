@@ -44,7 +44,7 @@ func holdsSockets(dir string) error {
 	if len(dir) > maxSocketDir {
 		return fmt.Errorf("longer than %d bytes", maxSocketDir)
 	}
-	if strings.ContainsAny(dir, "|\n") { // they divide a plugin's first line
+	if strings.ContainsAny(dir, "|\n") { // separators in the handshake line
 		return errors.New("has a | or a line break")
 	}
 	return trySocket(dir)

@@ -63,7 +63,7 @@ func (t *tail) String() string {
 	return "\n  stderr: " + strings.Join(t.lines, "\n  stderr: ")
 }
 
-// readable turns a line of structured log into one for people.
+// readable formats a structured log line for display.
 func readable(line string) string {
 	var m map[string]any
 	if json.Unmarshal([]byte(line), &m) != nil || m["@message"] == nil {

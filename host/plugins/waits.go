@@ -14,7 +14,7 @@ type Wait struct {
 	Since time.Time
 }
 
-// maxWaits bounds the waits that are kept of one process.
+// maxWaits limits the waits kept per process.
 const maxWaits = 64
 
 // waits are those of one process, oldest first. They end with it.

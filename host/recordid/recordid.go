@@ -22,7 +22,7 @@ import (
 // Size is an id's length in bytes.
 const Size = 16
 
-// nullLen stands where the length of a null value would.
+// nullLen is the length that encodes a null value.
 const nullLen = 0xFFFFFFFF
 
 // maxCopied bounds the values that are copied behind the stream's canonical
@@ -78,7 +78,7 @@ func (h *Hasher) ID(s frame.Stream, position int64, value []byte) (id [Size]byte
 // Position is the position that an id holds.
 func Position(id [Size]byte) int64 { return int64(be.Uint64(id[:8]) & (1<<48 - 1)) }
 
-// use makes s the stream of the rows to come.
+// use sets the stream for the following rows.
 func (h *Hasher) use(s frame.Stream) {
 	if h.known && s == h.stream {
 		return

@@ -40,7 +40,7 @@ func (c *check) all() {
 	c.waits()
 }
 
-// waits are notes unless they block: a source may wait and be well.
+// waits reports waits as notes unless they block, since a healthy source may wait.
 func (c *check) waits() {
 	for _, w := range c.p.Waits {
 		r := Reason{Code: Waiting, Pipeline: c.p.Name, Part: w.Part, Detail: w.Detail(c.now), Since: w.Since, Until: w.Until}
@@ -71,7 +71,7 @@ func (c *check) note(code Code, part string, f view.Fault) {
 	c.notes = append(c.notes, Reason{Code: code, Pipeline: c.p.Name, Part: part, Since: f.Since, Detail: f.Text})
 }
 
-// plugins: one of a secondary is only noted.
+// plugins checks the plugin processes. A secondary's problem is only a note.
 func (c *check) plugins() {
 	for _, x := range c.p.Plugins {
 		var detail string
@@ -94,8 +94,8 @@ func (c *check) plugins() {
 	}
 }
 
-// secondary reports whether a part is a secondary's, which keeps only a host
-// that does nothing else from being ready.
+// secondary reports whether a part belongs to a secondary. Such parts affect
+// readiness only on a recovery-only host.
 func (c *check) secondary(part string) bool {
 	_, name, _ := strings.Cut(part, " ")
 	for _, l := range c.p.Lanes {
@@ -156,7 +156,8 @@ func (c *check) commits() {
 	c.reason(CommitAge, "", since, detail)
 }
 
-// lanes: where recovery is all that a host does, it is what must work.
+// lanes checks the secondaries. A recovery-only host is ready only if recovery
+// works.
 func (c *check) lanes() {
 	for _, l := range c.p.Lanes {
 		if l.Failed.Wrong() {

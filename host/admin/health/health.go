@@ -1,6 +1,5 @@
-// Package health says from what a host tells about itself whether it lives and
-// whether it is ready, with a reason for each thing that is wrong. It has no
-// clock and does no I/O.
+// Package health derives liveness and readiness from a host's snapshot, with a
+// reason for each problem. It has no clock and does no I/O.
 package health
 
 import (
@@ -17,25 +16,23 @@ type Limits struct {
 	UnreachableAfter, MaxCommitAge time.Duration
 }
 
-// WritesFailAfter is how long, and WritesFailTimes how often, all writes of the
-// gating sink may have failed before it counts, while a session is open. After a
-// plugin was killed once, a sink that confirms when it closes a file needs its time
-// to show that writes work again.
+// WritesFailAfter and WritesFailTimes are how long and how often the gating sink's
+// writes may keep failing while a session is open. After a restart, a sink that
+// confirms on closing a file needs time to show that writes work again.
 const (
 	WritesFailAfter = 10 * time.Second
 	WritesFailTimes = 2
 )
 
-// IdleAfter is how long streams may be assigned and not read before it counts:
-// a start is several questions to the sink's store and to the source.
+// IdleAfter is how long assigned streams may go unread. Starting one takes several
+// calls to the store and the source.
 const IdleAfter = 10 * time.Second
 
-// SilentAfter is how long a pipeline may say nothing before it counts as
-// unresponsive. Whether that is a deadlock, which only a new process ends, is
-// for the watchdog to say.
+// SilentAfter is how long a pipeline may go without reporting before it counts as
+// unresponsive. The watchdog decides whether it is deadlocked.
 const SilentAfter = 5 * time.Second
 
-// Code names a reason; programs may go by it.
+// Code identifies a reason. Programs may rely on it.
 type Code string
 
 const (
@@ -56,7 +53,7 @@ const (
 	Ended             Code = "ended"
 )
 
-// Codes are all of them.
+// Codes lists every Code.
 var Codes = []Code{Starting, PluginDown, SourceFailing, BrokerUnreachable, TopicAbsent, NoAssignment, NotStarted, SinkFailing, CommitAge, RecoveryFailing, Waiting, Unresponsive, Stuck, Stopping, Ended}
 
 // Reason is one thing that is wrong.
@@ -73,8 +70,8 @@ type Reason struct {
 	Until time.Time `json:"until,omitzero"`
 }
 
-// Verdict is the answer. Notes are what is wrong and keeps nobody from being
-// ready: a secondary is never waited for.
+// Verdict is the result of a check. Notes are problems that do not affect readiness,
+// such as a failing secondary.
 type Verdict struct {
 	OK      bool      `json:"ok"`
 	At      time.Time `json:"at"`
@@ -97,8 +94,8 @@ func (v *Verdict) done() Verdict {
 	return *v
 }
 
-// Live reports whether the host should go on: only what is stuck should not.
-// What is slow, full or has nobody to talk to lives.
+// Live reports whether the host should keep running. Only a stuck host should not; a
+// slow, full or disconnected one is live.
 func Live(h *view.Host, now time.Time) Verdict {
 	v := Verdict{At: now}
 	for i := range h.Pipelines {
@@ -127,7 +124,7 @@ func stuck(p *view.Pipeline, now time.Time) []Reason {
 // silent is how long a pipeline has said nothing.
 func silent(p *view.Pipeline, now time.Time) time.Duration { return now.Sub(p.Answered) }
 
-// Ready reports whether every pipeline does its work now.
+// Ready reports whether every pipeline is working.
 func Ready(h *view.Host, l Limits, now time.Time) Verdict {
 	v := Verdict{At: now}
 	if len(h.Pipelines) == 0 {

@@ -1,5 +1,5 @@
-// Package metrics makes Prometheus metrics of what a host tells about itself,
-// when it is asked for them. Names and labels stand in docs/metrics.md.
+// Package metrics turns a host's snapshot into Prometheus metrics on each scrape.
+// docs/metrics.md lists the names and labels.
 package metrics
 
 import (
@@ -19,14 +19,13 @@ import (
 // MaxStreams bounds the streams of a pipeline that have metrics of their own.
 const MaxStreams = 1000
 
-// One scrape is made at a time for each of so many clients, in at most so long.
+// Limits on the number of concurrent scrapes and on their duration.
 const (
 	maxScrapes    = 4
 	scrapeTimeout = 5 * time.Second
 )
 
-// Handler answers scrapes with what host returns then, from a registry of its
-// own.
+// Handler serves the snapshots that host returns, using a private registry.
 func Handler(host func() view.Host, limits health.Limits) http.Handler {
 	r := prometheus.NewRegistry()
 	r.MustRegister(&collector{host, limits}, collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
@@ -68,7 +67,7 @@ func (o out) put(m metric, v float64, labels ...string) {
 	o.ch <- prometheus.MustNewConstMetric(m.desc, kind, v, labels...)
 }
 
-// each puts the metrics of a table.
+// each emits every metric in a table.
 func each[T any](o out, rows []of[T], x T, labels ...string) {
 	for i := range rows {
 		if v, ok := rows[i].value(x); ok {
@@ -105,7 +104,7 @@ func (o out) pipeline(a onePipeline) {
 		o.oneOf(backpressure, view.BackpressureStates, f.Backpressure, p.Name)
 		o.oneOf(stuckLevel, view.StuckLevels, f.Stuck, p.Name)
 	}
-	for _, s := range merged(p.Streams) {
+	for _, s := range distinctStreams(p.Streams) {
 		each(o, streamRows, &s, p.Name, s.Topic, strconv.Itoa(int(s.Partition)))
 	}
 	for i := range p.Lanes {
@@ -127,7 +126,7 @@ func (o out) lane(l *view.Lane, pipeline string) {
 	o.histogram(laneRecords, &l.BatchRecords, pipeline, l.Name)
 }
 
-// oneOf puts a state set. What is not known is left out.
+// oneOf emits a state set, unless the state is unknown.
 func (o out) oneOf(m metric, states []string, is, pipeline string) {
 	if is == "" {
 		return
@@ -149,9 +148,9 @@ func (o out) histogram(m metric, h *view.Histogram, labels ...string) {
 	o.ch <- prometheus.MustNewConstHistogram(m.desc, n+h.Counts[len(h.Bounds)], h.Sum, buckets, labels...)
 }
 
-// merged are the first streams, each topic and partition once: while a topic is
-// created anew, two incarnations may be assigned.
-func merged(in []view.Stream) []view.Stream {
+// distinctStreams returns the first streams, one per topic and partition. Two incarnations
+// can be assigned while a topic is being recreated.
+func distinctStreams(in []view.Stream) []view.Stream {
 	type key struct {
 		topic     string
 		partition int32
@@ -167,13 +166,13 @@ func merged(in []view.Stream) []view.Stream {
 			list = append(list, s)
 			continue
 		}
-		list[i] = both(list[i], s)
+		list[i] = mergeIncarnations(list[i], s)
 	}
 	return list
 }
 
-// both is the newer of two with what is left to do of each.
-func both(old, s view.Stream) view.Stream {
+// mergeIncarnations returns the newer of two incarnations, with the remaining work of both.
+func mergeIncarnations(old, s view.Stream) view.Stream {
 	if old.Lag >= 0 && s.Lag >= 0 {
 		s.Lag, s.LagSeconds = s.Lag+old.Lag, max(s.LagSeconds, old.LagSeconds)
 	} else {

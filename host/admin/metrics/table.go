@@ -22,7 +22,8 @@ const (
 	histogram = "histogram"
 )
 
-// of is a metric with the value that something has; false: it is not known.
+// of pairs a metric with a function that reads its value, or returns false if that
+// is unknown.
 type of[T any] struct {
 	metric
 	value func(T) (float64, bool)
@@ -57,13 +58,13 @@ func bit(b bool) float64 {
 	return 0
 }
 
-// at is a moment, to tell ages by.
+// at is the moment from which ages are measured.
 type at[T any] struct {
 	of  T
 	now time.Time
 }
 
-// age is how many seconds ago t was; zero: it never was.
+// age returns the seconds since t, or 0 for the zero time.
 func (a at[T]) age(t time.Time) float64 {
 	if t.IsZero() {
 		return 0
@@ -155,7 +156,7 @@ var pluginRows = labelled([]string{"pipeline", "part", "plugin"}, []of[*view.Plu
 	row("twg_plugin_restarts_total", counter, "How often the plugin's process was started again.", func(p *view.Plugin) float64 { return float64(p.Restarts) }),
 })
 
-// What does not come from a table of values.
+// Metrics that are not in a table.
 var (
 	buildInfo    = newMetric("twg_build_info", gauge, "1, with the version.", "version")
 	live         = newMetric("twg_live", gauge, "1 while /live says so.")

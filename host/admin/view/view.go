@@ -1,6 +1,6 @@
-// Package view is what a host tells about itself: plain values that health,
-// metrics and twg top are made from, and that /status gives as JSON. Whoever
-// runs pipelines fills it in; texts in it hold no secret.
+// Package view defines a host's snapshot: the plain values behind health checks,
+// metrics, twg top and /status. The code that runs the pipelines fills it in. It
+// contains no secrets.
 package view
 
 import "time"
@@ -14,8 +14,7 @@ type Host struct {
 	Pipelines []Pipeline `json:"pipelines"`
 }
 
-// Memory is that of the host and all its plugins, and what they may have
-// together, in bytes; 0: not known.
+// Memory use and limit of the host and its plugins together, in bytes; 0 if unknown.
 type Memory struct {
 	Resident int64 `json:"resident_bytes"`
 	Limit    int64 `json:"limit_bytes"`
@@ -33,19 +32,18 @@ const (
 // Ingests reports whether the pipeline has a source and a gate.
 func (r Role) Ingests() bool { return r != RoleRecovery }
 
-// Pipeline is where one pipeline stands.
+// Pipeline is a snapshot of one pipeline.
 type Pipeline struct {
 	Name string `json:"name"`
 	Role Role   `json:"role"`
-	// Ended: it runs no more; what else is said is how it ended.
+	// Ended means that the pipeline has stopped. The other fields hold its final state.
 	Ended bool `json:"ended,omitempty"`
-	// Stopping: it was asked to end, or must.
+	// Stopping means that the pipeline is shutting down.
 	Stopping bool `json:"stopping,omitempty"`
-	// Answered is when the pipeline itself last said where it stands.
+	// Answered is when the pipeline last reported its status.
 	Answered time.Time `json:"answered"`
-	// Hang is one of StuckLevels: what is thought of the pipeline's loop from
-	// outside of it. HangSince is when that gave its last sign of life; zero: a
-	// moment ago.
+	// Hang is the watchdog's verdict on the event loop, one of StuckLevels. HangSince is
+	// the loop's last heartbeat, or zero if that was recent.
 	Hang      string    `json:"hang,omitempty"`
 	HangSince time.Time `json:"hang_since,omitzero"`
 
@@ -67,22 +65,22 @@ type Pipeline struct {
 	Flow *Flow `json:"flow,omitempty"`
 }
 
-// Fault is what is wrong, and since when. The zero value: nothing.
+// Fault is a problem and when it began. The zero value means none.
 type Fault struct {
 	Text  string    `json:"text,omitempty"`
 	Since time.Time `json:"since,omitzero"`
 }
 
-// Wrong reports whether something is.
+// Wrong reports whether there is a fault.
 func (f Fault) Wrong() bool { return f != Fault{} }
 
-// Source is how reading does.
+// Source is the state of the source.
 type Source struct {
 	Name     string `json:"name"` // of the plugin
 	Open     bool   `json:"open"`
 	Restarts int64  `json:"restarts"`
-	// MayBeEmpty: once it is open, it is well without a stream. What it reads comes
-	// and goes, as files do, and nobody shares it out.
+	// MayBeEmpty means that an open source is healthy without streams, because its
+	// inputs come and go, as files do.
 	MayBeEmpty bool `json:"may_be_empty,omitempty"`
 	// Failed is why it is not open. Unreachable: its servers do not answer, or
 	// cannot give what is to be read now. Absent: a topic is not there. Idle:
@@ -93,16 +91,16 @@ type Source struct {
 	Idle        Fault `json:"idle,omitzero"`
 }
 
-// Sink is how the gating sink does.
+// Sink is the state of the gating sink.
 type Sink struct {
 	Name     string `json:"name"`
 	Open     bool   `json:"open"`
 	Restarts int64  `json:"restarts"`
 	Failed   Fault  `json:"failed,omitzero"`
-	// WritesFail is why the newest write did not work, and since when none has,
-	// in this session and those before.
+	// WritesFail is the latest write error and when writes began to fail, across
+	// sessions.
 	WritesFail Fault `json:"writes_fail,omitzero"`
-	// Latency is in seconds from a batch's sending to its last answer.
+	// Latency is the time from sending a batch to its last receipt, in seconds.
 	Latency      Histogram `json:"latency"`
 	BatchBytes   Histogram `json:"batch_bytes"`
 	BatchRecords Histogram `json:"batch_records"`
@@ -120,21 +118,19 @@ type Histogram struct {
 type Gate struct {
 	InFlightBytes   int64 `json:"in_flight_bytes"`
 	InFlightBatches int64 `json:"in_flight_batches"`
-	// Oldest is when the oldest batch came that is not durable in full. Durable
-	// is since when something durable has not been committed. Zero: there is
-	// none.
+	// Oldest is the arrival time of the oldest batch that is not fully durable. Durable
+	// is when durable data began waiting for a commit. Each is zero if there is none.
 	Oldest  time.Time `json:"oldest,omitzero"`
 	Durable time.Time `json:"durable_uncommitted_since,omitzero"`
 	// FileAgeSeconds is how long the sink may take on purpose, to fill a file.
 	FileAgeSeconds float64 `json:"file_age_seconds,omitzero"`
-	// CommitFailed is why the newest commit did not work.
+	// CommitFailed is why the latest commit failed.
 	CommitFailed   Fault `json:"commit_failed,omitzero"`
 	Commits        int64 `json:"commits"`
 	CommitFailures int64 `json:"commit_failures"`
 }
 
-// Stream is where one stream stands. Positions are -1 where they are not
-// known.
+// Stream is a snapshot of one stream. Unknown positions are -1.
 type Stream struct {
 	Topic       string `json:"topic"`
 	Partition   int32  `json:"partition"`
@@ -154,7 +150,7 @@ type Stream struct {
 	Holes int64 `json:"holes"`
 }
 
-// Lane is where a secondary stands. Counts are of this process.
+// Lane is a snapshot of a secondary. Counters start with the process.
 type Lane struct {
 	Name string `json:"name"`
 	// Live and Recovers are which halves of the work this host does.
@@ -162,11 +158,11 @@ type Lane struct {
 	Recovers bool  `json:"recovers"`
 	Open     bool  `json:"open"`
 	Failed   Fault `json:"failed,omitzero"` // of the live lane
-	// RecoveryFailed is why recovery's newest attempt did not work.
+	// RecoveryFailed is why the latest recovery attempt failed.
 	RecoveryFailed Fault `json:"recovery_failed,omitzero"`
 
-	// Of the live lane; empty where there is none. Latency is in seconds from a
-	// batch's sending to its last answer.
+	// These are empty without a live lane. Latency is the time from sending a batch to
+	// its last receipt, in seconds.
 	Latency      Histogram `json:"latency"`
 	BatchBytes   Histogram `json:"batch_bytes"`
 	BatchRecords Histogram `json:"batch_records"`
@@ -179,12 +175,12 @@ type Lane struct {
 	GivenUp       int64 `json:"given_up"`
 	Restarts      int64 `json:"restarts"`
 
-	// Looked is when recovery last looked for what the secondary lacks; zero: never
-	// yet, and what follows is not known.
+	// Looked is when recovery last computed the backlog. While it is zero, the following
+	// fields are unknown.
 	Looked         time.Time `json:"looked,omitzero"`
 	BacklogWindows int64     `json:"backlog_windows"`
-	// Unclaimed are those of the windows on which no host works. LivePositions are
-	// lacking above the live floor: on their way, or of streams that no host has.
+	// Unclaimed counts the windows that no host is working on. LivePositions are missing
+	// above the live floor: in flight, or in unassigned streams.
 	Unclaimed        int64 `json:"unclaimed_windows"`
 	LivePositions    int64 `json:"live_positions"`
 	BacklogPositions int64 `json:"backlog_positions"`
@@ -204,7 +200,7 @@ type Plugin struct {
 	Last string `json:"last,omitempty"`
 }
 
-// Flow is what flow control says.
+// Flow is the state of flow control.
 type Flow struct {
 	// Budget in bytes: what may be held, what is held or given out to the source,
 	// and what is held. Saturation is Used as a part of LimitBytes, from 0 to 1.
@@ -212,12 +208,12 @@ type Flow struct {
 	Granted     int64   `json:"granted_bytes"`
 	Used        int64   `json:"used_bytes"`
 	Saturation  float64 `json:"saturation"`
-	// LimitBytes is what of the budget is in force: less while warming up and under
-	// pressure. Expansion is what a byte of credit is expected to take of it.
+	// LimitBytes is the effective budget, which is lower during warm-up and under
+	// pressure. Expansion is the expected budget use per byte of credit.
 	LimitBytes int64   `json:"limit_bytes"`
 	Expansion  float64 `json:"expansion"`
-	// MemoryIgnored: memory is high and counts for nothing, because hardly anything
-	// is held. Fill is the part of the budget that waits for the sink to take it.
+	// MemoryIgnored means that high memory use is ignored because little data is held.
+	// Fill is the fraction of the budget queued for the sink.
 	MemoryIgnored bool    `json:"memory_ignored"`
 	Fill          float64 `json:"channel_fill"`
 	// Paused: the source reads nothing. StateChanges counts changes of
@@ -237,20 +233,19 @@ type Flow struct {
 	SinkBottleneck bool `json:"sink_bottleneck"`
 }
 
-// BackpressureStates and StuckLevels are all that there are, in their order.
+// BackpressureStates and StuckLevels list all values in order.
 var (
 	BackpressureStates = []string{"normal", "degraded", "critical", "recovery"}
 	StuckLevels        = []string{"none", "warn", "unhealthy", "exit"}
 )
 
-// Known reports whether what the secondary lacks is known: a host that recovers
-// has looked.
+// Known reports whether recovery has computed the secondary's backlog.
 func (l *Lane) Known() bool { return l.Recovers && !l.Looked.IsZero() }
 
 // Machine reports whether the pipeline has a backpressure machine.
 func (f *Flow) Machine() bool { return f.Backpressure != "" }
 
-// IsStuck reports whether the level means that the host should be started anew.
+// IsStuck reports whether the level calls for restarting the host.
 func (f *Flow) IsStuck() bool { return f != nil && isBad(f.Stuck) }
 
 // Hangs reports the same of the pipeline's loop.
@@ -258,8 +253,8 @@ func (p *Pipeline) Hangs() bool { return isBad(p.Hang) }
 
 func isBad(level string) bool { return level == "unhealthy" || level == "exit" }
 
-// Uncommitted is since when the oldest record waits that was received and is
-// not committed; zero: none does.
+// Uncommitted returns when the oldest uncommitted record began waiting, or zero if
+// there is none.
 func (g *Gate) Uncommitted() time.Time {
 	switch {
 	case g.Durable.IsZero() || !g.Oldest.IsZero() && g.Oldest.Before(g.Durable):

@@ -155,7 +155,7 @@ func (c *dumb) follows(d *dumb) bool {
 	return true
 }
 
-// owns: INV6, each write is under the current epoch.
+// owns: each write is under the current epoch.
 func (d *dumb) owns(f *footer.Footer) error {
 	under := map[sdk.Stream]sdk.Epoch{}
 	for _, e := range f.Epochs {

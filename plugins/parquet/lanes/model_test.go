@@ -243,7 +243,7 @@ func anyOf(t *rapid.T, ws map[lease]sdk.RecoveryWindow) (sdk.RecoveryWindow, boo
 	return ws[ls[rapid.IntRange(0, len(ls)-1).Draw(t, "window")]], true
 }
 
-// fencing: INV6. A call passes if and only if its fence is the window's.
+// fencing: a call passes if and only if its fence is the window's.
 func (w *world) fencing(t *rapid.T, before *state, x sdk.RecoveryWindow, err error) error {
 	now, found := before.Window(x.ID)
 	own := found && now.State == sdk.WindowClaimed && now.Fence == x.Fence

@@ -1,7 +1,6 @@
 package plugins
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -9,7 +8,6 @@ import (
 	"os"
 	"os/exec"
 	"strconv"
-	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -75,7 +73,7 @@ func (c *child) Start(context.Context) error {
 
 func (c *child) wait() {
 	err := c.cmd.Wait()
-	select { // what it said last is worth a moment
+	select { // give its last output a moment to arrive
 	case <-c.stderr.eof:
 	case <-time.After(200 * time.Millisecond):
 		c.stdout.Close() // somebody else holds the other ends
@@ -106,8 +104,8 @@ func (c *child) Kill(context.Context) error {
 	return nil
 }
 
-// ended says how the process ended: "was killed by signal 9 (killed)".
-func (c *child) ended() string {
+// exitReason says how the process ended: "was killed by signal 9 (killed)".
+func (c *child) exitReason() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !c.gone {
@@ -145,7 +143,7 @@ func (c *child) Stderr() io.ReadCloser { return c.stderr }
 // Name is the path that was executed.
 func (c *child) Name() string { return c.cmd.Args[0] }
 
-// ID is the process's number.
+// ID returns the process id.
 func (c *child) ID() string { return strconv.Itoa(c.pid) }
 
 // Diagnose adds nothing: Launch explains.
@@ -154,50 +152,3 @@ func (c *child) Diagnose(context.Context) string { return "" }
 // PluginToHost and HostToPlugin change nothing: both run on one machine.
 func (c *child) PluginToHost(n, a string) (string, string, error) { return n, a, nil }
 func (c *child) HostToPlugin(n, a string) (string, string, error) { return n, a, nil }
-
-// firstLine remembers what a process said first: a plugin's handshake, or
-// what tells that it is none.
-type firstLine struct {
-	*os.File
-	mu   sync.Mutex
-	line []byte
-	full bool
-}
-
-func newFirstLine(f *os.File) *firstLine { return &firstLine{File: f} }
-
-func (f *firstLine) Read(p []byte) (int, error) {
-	n, err := f.File.Read(p)
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	for _, b := range p[:n] {
-		if f.full = f.full || b == '\n' || len(f.line) >= bufio.MaxScanTokenSize; f.full {
-			break
-		}
-		f.line = append(f.line, b)
-	}
-	return n, err
-}
-
-func (f *firstLine) String() string {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	return strings.TrimSpace(string(f.line))
-}
-
-// eofReader tells when everything was read.
-type eofReader struct {
-	*os.File
-	once sync.Once
-	eof  chan struct{}
-}
-
-func newEOFReader(f *os.File) *eofReader { return &eofReader{File: f, eof: make(chan struct{})} }
-
-func (r *eofReader) Read(p []byte) (int, error) {
-	n, err := r.File.Read(p)
-	if err != nil {
-		r.once.Do(func() { close(r.eof) })
-	}
-	return n, err
-}

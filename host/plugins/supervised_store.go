@@ -6,11 +6,11 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// supervisedStore is the offset store of whichever process runs now.
+// supervisedStore forwards to the offset store of the current process.
 type supervisedStore struct{ s *Supervisor }
 
 func (o supervisedStore) with(ctx context.Context, f func(sdk.OffsetStore) error) error {
-	proc, err := o.s.live(ctx)
+	proc, err := o.s.awaitProcess(ctx)
 	if err != nil {
 		return err
 	}
@@ -36,24 +36,14 @@ func (o supervisedStore) Record(ctx context.Context, lane string, records []sdk.
 	return o.with(ctx, func(st sdk.OffsetStore) error { return st.Record(ctx, lane, records) })
 }
 
-// supervisedReplay reads back through whichever process runs now.
+// supervisedReplay forwards Replay to the current process.
 type supervisedReplay struct{ s *Supervisor }
 
 func (r supervisedReplay) Replay(ctx context.Context, w sdk.Window, f func(*sdk.Batch) error) ([]sdk.Span, error) {
-	proc, err := r.s.live(ctx)
+	proc, err := r.s.awaitProcess(ctx)
 	if err != nil {
 		return nil, err
 	}
 	spans, err := proc.Sink(r.s.caps).(sdk.Replayer).Replay(ctx, w, f)
 	return spans, proc.explain(err)
-}
-
-// Held asks the process that runs now. It fails without own_coverage.
-func (p supervisedSink) Held(ctx context.Context, streams []sdk.Stream) ([]sdk.StreamCoverage, error) {
-	proc, err := p.s.live(ctx)
-	if err != nil {
-		return nil, err
-	}
-	held, err := proc.Sink(p.s.caps).(sdk.Inventory).Held(ctx, streams)
-	return held, proc.explain(err)
 }

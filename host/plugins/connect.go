@@ -1,0 +1,65 @@
+package plugins
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"os/exec"
+
+	"github.com/hashicorp/go-hclog"
+	goplugin "github.com/hashicorp/go-plugin"
+	"github.com/hashicorp/go-plugin/runner"
+	"google.golang.org/grpc"
+
+	"github.com/twg-io/twg/internal/wire"
+)
+
+func (p *Process) config(prog *program, sockets string, opt Options) *goplugin.ClientConfig {
+	cfg := &goplugin.ClientConfig{
+		HandshakeConfig: goplugin.HandshakeConfig{ProtocolVersion: wire.ProtocolVersion, MagicCookieKey: wire.CookieKey, MagicCookieValue: wire.CookieValue},
+		Plugins:         goplugin.PluginSet{wire.Service: dispense{}},
+		RunnerFunc: func(_ hclog.Logger, cmd *exec.Cmd, _ string) (runner.Runner, error) {
+			cmd.Path, cmd.Args, cmd.Err = prog.path, []string{p.file.Path}, nil
+			cmd.Env = append(environment(p.file.Name), cmd.Env...)
+			c := newChild(cmd)
+			p.child.Store(c)
+			return c, nil
+		},
+		AllowedProtocols: []goplugin.Protocol{goplugin.ProtocolGRPC},
+		UnixSocketConfig: &goplugin.UnixSocketConfig{TempDir: sockets},
+		AutoMTLS:         true,
+		SkipHostEnv:      true,
+		StartTimeout:     opt.startTimeout(),
+		Logger:           newHclog(opt.logger(), &p.waits),
+		Stderr:           p.tail,
+		SyncStdout:       p.tail,
+		SyncStderr:       p.tail,
+	}
+	cfg.GRPCDialOptions = append(wire.DialOptions(), grpc.WithTransportCredentials(newCorkedTLS(func() *tls.Config { return cfg.TLSConfig })))
+	return cfg
+}
+
+func (p *Process) connect() (*grpc.ClientConn, error) {
+	proto, err := p.client.Client()
+	if err != nil {
+		return nil, err
+	}
+	conn, err := proto.Dispense(wire.Service)
+	if err != nil {
+		return nil, err
+	}
+	return conn.(*grpc.ClientConn), nil
+}
+
+// dispense hands out the plain gRPC connection.
+type dispense struct {
+	goplugin.NetRPCUnsupportedPlugin
+}
+
+func (dispense) GRPCServer(*goplugin.GRPCBroker, *grpc.Server) error {
+	return errors.New("the host serves nothing")
+}
+
+func (dispense) GRPCClient(_ context.Context, _ *goplugin.GRPCBroker, conn *grpc.ClientConn) (any, error) {
+	return conn, nil
+}

@@ -1,0 +1,49 @@
+package plugins
+
+import (
+	"context"
+
+	"github.com/twg-io/twg/sdk"
+)
+
+// Source is the plugin as a source. Open waits for a process that runs. Its
+// Reader is an sdk.CreditGranter.
+func (s *Supervisor) Source() sdk.Source { return supervisedSource{supervised{s}} }
+
+type supervisedSource struct{ supervised }
+
+func (p supervisedSource) Open(ctx context.Context, ev sdk.Events) (sdk.Reader, error) {
+	proc, err := p.s.awaitProcess(ctx)
+	if err != nil {
+		return nil, err
+	}
+	r, err := proc.Source().Open(ctx, explainingEvents{ev, p.supervised, proc})
+	if err != nil {
+		return nil, p.sessionFailed(proc, err)
+	}
+	return supervisedReader{r, r.(sdk.CreditGranter), p.supervised, proc}, nil
+}
+
+// explainingEvents tell why the process failed, not only that its stream did.
+type explainingEvents struct {
+	sdk.Events
+	p    supervised
+	proc *Process
+}
+
+func (e explainingEvents) Fail(err error) { e.Events.Fail(e.p.sessionBroke(e.proc, err)) }
+
+type supervisedReader struct {
+	sdk.Reader
+	sdk.CreditGranter
+	p    supervised
+	proc *Process
+}
+
+// Close also kills the process if the source did not stop cleanly.
+func (r supervisedReader) Close(ctx context.Context) error {
+	if err := r.Reader.Close(ctx); err != nil {
+		return r.p.sessionFailed(r.proc, err)
+	}
+	return nil
+}
