@@ -69,7 +69,7 @@ func (l *lookout) watch(ctx context.Context, i int) {
 	}
 }
 
-// end notes that the pipeline runs no more.
+// end notes that the pipeline is no longer running.
 func (l *lookout) end(i int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -211,7 +211,7 @@ func (l *programs) supervise(ctx context.Context, p *checkedPlugin, b plugins.Ba
 		return nil, err
 	}
 	if diags.HasErrors() {
-		return nil, fmt.Errorf("it refuses now the settings that it accepted before: %s", diags[0].Summary)
+		return nil, fmt.Errorf("it now rejects settings that it accepted earlier: %s", diags[0].Summary)
 	}
 	l.mu.Lock()
 	l.supervised = append(l.supervised, s)

@@ -31,7 +31,7 @@ func (s *Server) handler() http.Handler {
 
 func index(w http.ResponseWriter, _ *http.Request) {
 	answer(w, http.StatusOK, map[string]string{
-		"/live":    "fails only for what only a new process mends",
+		"/live":    "fails only if the process needs a restart",
 		"/ready":   "fails with each reason why this host does not do its work now",
 		"/metrics": "for Prometheus",
 		"/status":  "where the pipelines stand, as JSON",
@@ -78,7 +78,7 @@ func withToken(token string, next http.Handler) http.Handler {
 		got := sha256.Sum256([]byte(given))
 		if subtle.ConstantTimeCompare(got[:], want[:]) != 1 || !ok {
 			w.Header().Set("WWW-Authenticate", "Bearer")
-			answer(w, http.StatusUnauthorized, map[string]string{"error": "bring the token of the admin block: Authorization: Bearer TOKEN"})
+			answer(w, http.StatusUnauthorized, map[string]string{"error": "send the token of the admin block: Authorization: Bearer TOKEN"})
 			return
 		}
 		next.ServeHTTP(w, r)

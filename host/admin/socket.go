@@ -56,7 +56,7 @@ func checkSocketPath(ctx context.Context, path string) error {
 	case err != nil:
 		return err
 	case info.Mode().Type() != os.ModeSocket:
-		return fmt.Errorf("%s is there and is no socket; name another path, or remove it", path)
+		return fmt.Errorf("%s exists and is not a socket; name another path, or remove it", path)
 	}
 	d := net.Dialer{Timeout: time.Second}
 	if c, err := d.DialContext(ctx, "unix", path); err == nil {

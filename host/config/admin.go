@@ -69,7 +69,7 @@ const tokenName = "token"
 func (d *decoder) addAdmin(c *Config, b *hclsyntax.Block) {
 	d.labels(b)
 	if c.Admin != nil {
-		d.problem(b.DefRange(), "Second admin block", "A host has one. Put what is said about it into one block.")
+		d.problem(b.DefRange(), "Second admin block", "A host has one. Put all its settings into one block.")
 		return
 	}
 	a := &Admin{place: place{doc: d.doc, def: b.DefRange()}}
@@ -112,7 +112,7 @@ func (d *decoder) checkTokenFile(expr hclsyntax.Expression) {
 	const others = 0o004
 	if mode, err := d.mode(path.AsString()); err == nil && mode.Perm()&others != 0 {
 		d.diags = append(d.diags, d.doc.warningAt(expr.Range(), "Token that others can read", fmt.Sprintf(
-			"Every user of this machine may read the file (its mode is %#o). Take that right away: chmod o-r.", mode.Perm())))
+			"Every user of this machine may read the file (its mode is %#o). Remove that permission: chmod o-r.", mode.Perm())))
 	}
 }
 

@@ -72,7 +72,7 @@ func setHang(into *time.Duration, v cty.Value) error {
 func (d *decoder) addFlow(p *Pipeline, b *hclsyntax.Block) {
 	d.labels(b)
 	if p.Flow.doc != nil {
-		d.problem(b.DefRange(), "Second flow block", "Put what is said about flow control into one block.")
+		d.problem(b.DefRange(), "Second flow block", "Put all flow control settings into one block.")
 		return
 	}
 	p.Flow.place = place{doc: d.doc, def: b.DefRange()}

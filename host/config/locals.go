@@ -67,7 +67,7 @@ func (r *localsReader) resolve(name string) {
 	}
 	if r.state[name] == localOpen {
 		r.state[name] = localDone
-		r.problem(a.NameRange, "Locals in a circle", fmt.Sprintf("The local %q uses itself, by way of others. Break the circle.", name))
+		r.problem(a.NameRange, "Locals in a circle", fmt.Sprintf("The local %q uses itself, by way of others. Break the cycle.", name))
 		return
 	}
 	r.state[name] = localOpen

@@ -72,7 +72,7 @@ func (d *decoder) addTopic(p *Pipeline, b *hclsyntax.Block) {
 	name, t := d.labels(b, "topic")[0], topic{granularity: p.Granularity}
 	at := decodeBlock(d, b, topicAttributes, &t)
 	if _, twice := p.Topics[name]; twice {
-		d.problem(b.DefRange(), "Topic named twice", "Put what is said about a topic into one block.")
+		d.problem(b.DefRange(), "Topic named twice", "Put all settings for a topic into one block.")
 	}
 	if found := d.route(p, b.Body, t.contracts); len(found) > 0 {
 		p.Routes.Topics[name] = found
@@ -83,7 +83,7 @@ func (d *decoder) addTopic(p *Pipeline, b *hclsyntax.Block) {
 func (d *decoder) addRecovery(p *Pipeline, b *hclsyntax.Block) {
 	d.labels(b)
 	if p.Recovery.doc != nil {
-		d.problem(b.DefRange(), "Second recovery block", "Put what is said about recovery into one block.")
+		d.problem(b.DefRange(), "Second recovery block", "Put all recovery settings into one block.")
 		return
 	}
 	p.Recovery.place = place{doc: d.doc, def: b.DefRange()}
@@ -99,7 +99,7 @@ func inConfig(b *hclsyntax.Block) func(string) string {
 		if b.Type == "sink" && closest(name, namesOf(sinkAttributes)) != "" || slices.Contains(namesOf(pipelineAttributes), name) {
 			return ""
 		}
-		return "The plugin's own settings stand inside config { ... }."
+		return "The plugin's own settings belong inside config { ... }."
 	}
 }
 

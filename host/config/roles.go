@@ -97,7 +97,7 @@ func (c *roleCheck) gateSize(s *Sink, caps *sdk.Capabilities) {
 	c.diags = append(c.diags, s.doc.warningAt(s.def, sizeSummary, detail))
 }
 
-const sizeSummary = "max_record_bytes passes what the sink takes"
+const sizeSummary = "max_record_bytes exceeds what the sink takes"
 
 func (c *roleCheck) tooSmall(caps *sdk.Capabilities) bool {
 	return caps.MaxBatchBytes > 0 && c.p.MaxRecordBytes > caps.MaxBatchBytes
@@ -140,7 +140,7 @@ func (c *roleCheck) checkResumable(source *sdk.Capabilities, gate *Sink, caps *s
 	name := c.p.Source.Plugin
 	if source.Origin == sdk.OriginNonReplayable && !slices.Contains(c.p.AcceptLoss, name) {
 		c.problem(c.p.Source.place, "", "The source is not replayable",
-			fmt.Sprintf("What %q has delivered cannot be had again: a crash before the receipt of sink %q loses it. If that may be, write accept_loss = [%q] in the pipeline block; else choose a source that is replayable or resumable.", name, gate.Name, name))
+			fmt.Sprintf("What %q has delivered cannot be read again: a crash before the receipt of sink %q loses it. If that is acceptable, write accept_loss = [%q] in the pipeline block; else choose a source that is replayable or resumable.", name, gate.Name, name))
 	}
 	if source.Position == sdk.PositionStore && !caps.OffsetStore {
 		c.problem(gate.place, "", "The gating sink lacks the capability offset_store",

@@ -17,10 +17,10 @@ func (c *roleCheck) secondary(s *Sink, caps *sdk.Capabilities) {
 	case s.Durable != nil && !*s.Durable:
 	case caps.DurableFlush:
 		c.problem(s.place, "durable", noDurable,
-			fmt.Sprintf("Sink %q: with these settings %q confirms records that it may still lose, and flushes them later. Only what was flushed counts as held, and what it loses before that is rebuilt. If that may be, write durable = false; else choose another sink, or settings with which it is durable.", s.Name, s.Plugin))
+			fmt.Sprintf("Sink %q: with these settings %q confirms records that it may still lose, and flushes them later. Only what was flushed counts as held, and what it loses before that is rebuilt. If that is acceptable, write durable = false; else choose another sink, or settings with which it is durable.", s.Name, s.Plugin))
 	case s.Durable == nil:
 		c.problem(s.place, "", noDurable,
-			fmt.Sprintf("With these settings %q does not confirm that records are on stable storage, and has no flush that would, so what sink %q loses later would not be rebuilt. If that may be, write durable = false; else choose another sink, or settings with which it is durable.", s.Plugin, s.Name))
+			fmt.Sprintf("With these settings %q does not confirm that records are on stable storage, and has no flush that would, so what sink %q loses later would not be rebuilt. If that is acceptable, write durable = false; else choose another sink, or settings with which it is durable.", s.Plugin, s.Name))
 	default:
 		c.problem(s.place, "durable", noDurable,
 			fmt.Sprintf("Sink %q: with these settings %q does not confirm that records are on stable storage, and has no flush that would. Write durable = false if what it loses may stay lost; else choose another sink, or settings with which it is durable.", s.Name, s.Plugin))
@@ -31,7 +31,7 @@ func (c *roleCheck) secondary(s *Sink, caps *sdk.Capabilities) {
 	}
 	if c.tooSmall(caps) {
 		c.diags = append(c.diags, s.doc.warningAt(s.def, sizeSummary,
-			fmt.Sprintf("Sink %q takes at most %d bytes at once; a larger record is set aside for it, and stays in the primary-raw sink. Write max_record_bytes = %d if there is to be none.", s.Name, caps.MaxBatchBytes, caps.MaxBatchBytes)))
+			fmt.Sprintf("Sink %q takes at most %d bytes at once; a larger record is set aside for it, and stays in the primary-raw sink. Write max_record_bytes = %d to prevent that.", s.Name, caps.MaxBatchBytes, caps.MaxBatchBytes)))
 	}
 }
 

@@ -101,7 +101,7 @@ func (d *decoder) checkLane(s *Sink) {
 	for _, name := range []string{"buffer", "attempts"} {
 		if at, said := s.attrs[name]; said {
 			d.problem(at, "Only a secondary has "+name,
-				fmt.Sprintf("Sink %q gates: memory_budget bounds what waits for it, and it is tried again without end. Take %s away.", s.Name, name))
+				fmt.Sprintf("Sink %q gates: memory_budget bounds what waits for it, and it is retried indefinitely. Take %s away.", s.Name, name))
 		}
 	}
 }

@@ -23,7 +23,7 @@ func (l *Lane) checkLoop(ctx context.Context) {
 		case ctx.Err() == nil:
 			fails++
 			wait = backoff.Delay(fails)
-			l.log.Warn("the secondary was not asked what it holds; trying again", "error", err, "in", wait)
+			l.log.Warn("could not ask the secondary what it holds; trying again", "error", err, "in", wait)
 		}
 		if !sinksession.Pause(ctx, wait) {
 			return

@@ -66,7 +66,7 @@ func merge(all, found []File) ([]File, error) {
 		case i < 0:
 			all = append(all, f)
 		case !sameFile(all[i].Path, f.Path):
-			return nil, fmt.Errorf("find plugins: %s and %s are two plugins of one name; remove one of them", all[i].Path, f.Path)
+			return nil, fmt.Errorf("find plugins: %s and %s are two plugins with the same name; remove one of them", all[i].Path, f.Path)
 		}
 	}
 	return all, nil

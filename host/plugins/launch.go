@@ -47,7 +47,7 @@ func retryIfKilled[T any](ctx context.Context, f File, opt Options, try func(con
 		if !Killed(err) || n == startTries || !sleep(ctx, d.next(0)) {
 			return got, err
 		}
-		opt.logger().Warn("a plugin was killed at its start; starting it again", "plugin", f.Name, "error", err)
+		opt.logger().Warn("a plugin was killed during startup; starting it again", "plugin", f.Name, "error", err)
 	}
 }
 

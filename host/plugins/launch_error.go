@@ -24,7 +24,7 @@ func (p *Process) launchError(ctx context.Context, err error, killed bool) error
 	}
 	switch version, ok := parseHandshake(said); {
 	case errors.Is(err, syscall.ENOEXEC):
-		cause = fmt.Errorf("it is no program for this machine: %w", err)
+		cause = fmt.Errorf("it is not a program for this machine: %w", err)
 	case isTransient(err):
 		kind = sdk.KindRetryable
 	case child == nil || child.pid == 0:
@@ -33,11 +33,11 @@ func (p *Process) launchError(ctx context.Context, err error, killed bool) error
 	case context.Cause(ctx) != nil:
 		kind, cause = sdk.KindRetryable, context.Cause(ctx)
 	case said != "" && !ok:
-		cause = fmt.Errorf("it is no plugin: its first line is %q", shorten(said))
+		cause = fmt.Errorf("it is not a plugin: its first line is %q", shorten(said))
 	case killed:
 		kind, cause = sdk.KindRetryable, killedAtStart{fmt.Errorf("it %s before it had answered", child.exitReason())}
 	case said == "":
-		kind, cause = sdk.KindRetryable, fmt.Errorf("it is no plugin, or failed at once: it %s before it said anything", child.exitReason())
+		kind, cause = sdk.KindRetryable, fmt.Errorf("it is not a plugin, or failed at once: it %s before it said anything", child.exitReason())
 	default:
 		kind = sdk.KindOf(err)
 	}

@@ -76,7 +76,7 @@ func TestWhatIsNoPluginIsRefused(t *testing.T) {
 		kind sdk.Kind
 		want []string
 	}{
-		{writeFile(t, dir, "text", "this is just text\n"), sdk.KindFatal, []string{"no program for this machine"}},
+		{writeFile(t, dir, "text", "this is just text\n"), sdk.KindFatal, []string{"not a program for this machine"}},
 		{writeFile(t, dir, "script", "#!/bin/sh\necho oops >&2; echo hello; exec sleep 60\n"), sdk.KindFatal, []string{`first line is "hello"`, "stderr: oops"}},
 		{install(t, dir, "exits"), sdk.KindRetryable, []string{"exited with code 3", "stderr: no licence found"}},
 		{install(t, dir, "newer"), sdk.KindFatal, []string{"speaks version 2", "speaks version 1"}},

@@ -72,10 +72,10 @@ func (s *Supervisor) restart(ctx context.Context, idle bool) *Process {
 	p, caps, diags := c.Process, c.caps, c.diags
 	switch {
 	case err == nil && diags.HasErrors():
-		err = sdk.Errorf(sdk.KindFatal, "configure plugin "+s.spec.File.Path, "the settings were accepted before, and now: %s", firstError(diags))
+		err = sdk.Errorf(sdk.KindFatal, "configure plugin "+s.spec.File.Path, "it now rejects settings that it accepted earlier: %s", firstError(diags))
 	case err == nil && !sameCapabilities(caps, s.caps):
 		p.Kill()
-		p, err = nil, sdk.Errorf(sdk.KindFatal, "restart plugin "+s.spec.File.Path, "its capabilities are other than before; check the pipeline again with twg validate")
+		p, err = nil, sdk.Errorf(sdk.KindFatal, "restart plugin "+s.spec.File.Path, "its capabilities have changed; check the pipeline again with twg validate")
 	}
 	if ctx.Err() != nil && p != nil {
 		p.Kill()

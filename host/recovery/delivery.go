@@ -64,7 +64,7 @@ func (d *delivery) run(ctx context.Context, todo []coverage.Interval) error {
 	err = d.finish(recording)
 	switch {
 	case errors.Is(replayErr, errRefused):
-		r.log.Warn("the secondary refuses for now what is rebuilt; the rest of the window waits", "stream", w.Stream.String(), "from", w.From, "next", w.Next,
+		r.log.Warn("the secondary is refusing rebuilt records for now; the rest of the window waits", "stream", w.Stream.String(), "from", w.From, "next", w.Next,
 			"attempts", r.cfg.Attempts)
 	case replayErr != nil && !errors.Is(replayErr, errOutOfTime) && !errors.Is(replayErr, errInterrupted):
 		return errors.Join(replayErr, err)

@@ -38,7 +38,7 @@ type search struct {
 }
 
 var (
-	errInconclusive        = errors.New("the secondary's process dies of a record, or takes nothing at all: nothing else is left to tell")
+	errInconclusive        = errors.New("either this record crashes the secondary or it accepts nothing at all; no other records are left to tell which")
 	errSessionsKeepFailing = errors.New("the secondary's sessions end, whatever it is sent")
 	errSearchOutOfTime     = errors.New("a session has ended, and the window's time is over")
 )

@@ -90,7 +90,7 @@ func (s *searcher) setAside(ctx context.Context, w *sdk.RecoveryWindow, f *searc
 		return err
 	}
 	f.done.AddHeld(f.suspect)
-	s.r.log.Warn("a record is set aside: the secondary's process dies of it", "stream", w.Stream.String(), "position", f.suspect.From)
+	s.r.log.Warn("a record is set aside: it crashes the secondary's process", "stream", w.Stream.String(), "position", f.suspect.From)
 	return nil
 }
 

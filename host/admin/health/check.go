@@ -18,16 +18,16 @@ type check struct {
 
 func (c *check) all() {
 	if c.p.Ended {
-		c.reason(Ended, "", time.Time{}, "the pipeline runs no more")
+		c.reason(Ended, "", time.Time{}, "the pipeline is no longer running")
 		return
 	}
 	if c.p.Stopping {
-		c.reason(Stopping, "", time.Time{}, "the pipeline is coming to its end")
+		c.reason(Stopping, "", time.Time{}, "the pipeline is shutting down")
 		c.waits()
 		return
 	}
 	if silent(c.p, c.now) >= SilentAfter {
-		c.reason(Unresponsive, "", c.p.Answered, "the pipeline does not say where it stands; what else is said here is older")
+		c.reason(Unresponsive, "", c.p.Answered, "the pipeline is not reporting its status; the other details may be out of date")
 	}
 	c.reasons = append(c.reasons, stuck(c.p, c.now)...)
 	c.plugins()
@@ -147,11 +147,11 @@ func (c *check) commits() {
 	if since.IsZero() || c.now.Sub(since) < c.l.MaxCommitAge {
 		return
 	}
-	detail := "what came then is not durable yet: the sink has not confirmed it"
+	detail := "records received then are not durable yet: the sink has not confirmed them"
 	if g.CommitFailed.Wrong() {
-		detail = "what came then cannot be committed: " + g.CommitFailed.Text
+		detail = "records received then cannot be committed: " + g.CommitFailed.Text
 	} else if g.Oldest.IsZero() || g.Durable.Before(g.Oldest) && !g.Durable.IsZero() {
-		detail = "what is durable since then is not committed yet"
+		detail = "records that became durable then are not committed yet"
 	}
 	c.reason(CommitAge, "", since, detail)
 }
@@ -166,7 +166,7 @@ func (c *check) lanes() {
 		switch {
 		case !l.RecoveryFailed.Wrong():
 			if !c.p.Role.Ingests() && !l.Known() {
-				c.reason(Starting, l.Name, time.Time{}, "recovery has not looked yet what is to be rebuilt")
+				c.reason(Starting, l.Name, time.Time{}, "recovery has not yet checked what needs rebuilding")
 			}
 		case c.p.Role.Ingests():
 			c.note(RecoveryFailing, l.Name, l.RecoveryFailed)

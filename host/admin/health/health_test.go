@@ -94,7 +94,7 @@ var readyCases = map[string]readyCase{
 	"recovery alone has not looked": {breaks: func(p *view.Pipeline, _ time.Time) {
 		*p = recoverer(p, view.Fault{})
 		p.Lanes[0].Looked = time.Time{}
-	}, want: []Code{Starting}, says: "has not looked"},
+	}, want: []Code{Starting}, says: "has not yet checked"},
 	"recovery alone, no process":   {breaks: func(p *view.Pipeline, _ time.Time) { *p = recoverer(p, view.Fault{}); p.Plugins[2].PID = 0 }, want: []Code{PluginDown}},
 	"it says nothing":              {breaks: func(p *view.Pipeline, now time.Time) { p.Answered = now.Add(-SilentAfter) }, want: []Code{Unresponsive}},
 	"it has said nothing for long": {breaks: func(p *view.Pipeline, now time.Time) { p.Answered = now.Add(-time.Hour) }, want: []Code{Unresponsive}},
