@@ -2,7 +2,7 @@
 // sink holds them. A lane never blocks the pipeline: it sheds batches that do not
 // fit in its buffer, and recovery rebuilds them from raw. Receipts become the lane's
 // coverage in the offset store, and the live floor marks the position below which
-// nothing is in flight (see docs/internals/storage.md).
+// nothing is in flight (see docs/internals/design.md#recovery).
 package lane
 
 import (

@@ -6,5 +6,5 @@
 // the sink dies on the way, the searcher narrows down the records that kill it
 // (searcher.go).
 //
-// docs/internals/storage.md gives the rules and the loss that each prevents.
+// docs/internals/design.md#recovery gives the rules and the loss that each prevents.
 package recovery
