@@ -21,6 +21,7 @@ func TestTimer(t *testing.T) {
 		"bytes":                    {func(m *Timer) bool { return m.Add(6, 2, 100<<10) }, 0},
 		"flush":                    {func(m *Timer) bool { return m.Flush(5) }, 0},
 		"flush of an earlier file": {func(m *Timer) bool { return m.Flush(4) }, time.Second},
+		"flush waits longer":       {func(m *Timer) bool { m.limits.Grace = 4 * FlushGrace; return m.Flush(7) }, 4 * FlushGrace},
 		"flush waits for batches":  {func(m *Timer) bool { return m.Flush(7) || m.Add(6, 2, 2) }, FlushGrace},
 		"but not past the age":     {func(m *Timer) bool { time.Sleep(990 * time.Millisecond); return m.Flush(7) }, time.Second},
 		"flush before its file":    {func(m *Timer) bool { m.Reset(); return !m.Flush(6) && m.Add(6, 1, 1) }, 0},

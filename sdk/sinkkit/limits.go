@@ -14,6 +14,8 @@ type Limits struct {
 	// Age is how long to wait for more after the first batch. It counts as zero
 	// in a session with sdk.GranularityRecord.
 	Age time.Duration
+	// Grace replaces FlushGrace where batches come further apart.
+	Grace time.Duration
 }
 
 // Reached reports whether so many rows and bytes are enough.

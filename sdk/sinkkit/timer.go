@@ -1,6 +1,7 @@
 package sinkkit
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/twg-io/twg/sdk"
@@ -47,7 +48,7 @@ func (t *Timer) Flush(seq uint64) (due bool) {
 	if !t.open || t.first > t.flush {
 		return false
 	}
-	t.dueIn(min(FlushGrace, time.Until(t.old)))
+	t.dueIn(min(cmp.Or(t.limits.Grace, FlushGrace), time.Until(t.old)))
 	return t.last >= t.flush
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"time"
 
 	"github.com/twg-io/twg/internal/faultpoint"
 	"github.com/twg-io/twg/plugins/parquet/dirlog"
@@ -44,6 +45,9 @@ func newWriter(ctx context.Context, dir merge.Directory, set Settings, ses sdk.S
 		return nil, err
 	}
 	limits := sinkkit.Limits{Rows: int64(set.MaxFileRows), Bytes: int64(set.MaxFileBytes), Age: set.MaxFileAge}
+	if set.typed() {
+		limits.Grace = time.Second // the host decodes each batch on its way
+	}
 	w := &writer{
 		log: dir.Log, path: set.Dir, newBody: rawBodies(dir.Log, opt), upkeep: newUpkeep(ctx, dir, set, opt), judge: judge,
 		wake:  make(chan struct{}, 1),

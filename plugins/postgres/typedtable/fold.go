@@ -10,6 +10,7 @@ func (t *target) fold(rows []row) (first, rest []row, err error) {
 		return nil, rows, nil
 	}
 	before, err := t.chain(rows)
+	first = make([]row, 0, len(rows))
 	for i, b := range before {
 		if b == noRow {
 			first = append(first, rows[i])
