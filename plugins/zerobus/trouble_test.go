@@ -33,28 +33,29 @@ func reopening(steps ...fake.Step) []fake.Script { return append(accepted(fake.L
 var noRetry = settings{"retries": 0}
 
 var passing = map[string]trouble{
-	"slow create":           {scripts: []fake.Script{{fake.Pause(time.Second), fake.Accept, fake.Serve}}, set: noRetry},
-	"create refused":        {scripts: reopening(fake.Fail(codes.ResourceExhausted))},
-	"create without id":     {scripts: reopening(fake.AcceptWithoutID, fake.Store(3))},
-	"create ends":           {scripts: reopening()},
-	"denied once":           {scripts: []fake.Script{{fake.Fail(codes.PermissionDenied)}}},
-	"repeated ack":          {scripts: accepted(fake.Store(1), fake.Ack(0), fake.Ack(0), fake.Serve), set: noRetry},
-	"falling ack":           {scripts: accepted(fake.Store(2), fake.Lose(1), fake.Ack(1), fake.Ack(0), fake.Ack(2), fake.Hang)},
-	"negative ack":          {scripts: accepted(fake.Lose(3), fake.Ack(-1), fake.Ack(2), fake.Hang)},
-	"ack without offset":    {scripts: accepted(fake.Lose(3), fake.AckWithoutOffset, fake.Hang)},
-	"ack beyond":            {scripts: accepted(fake.Lose(3), fake.Ack(3), fake.Hang)},
-	"commit and die":        {scripts: accepted(fake.Store(3), fake.Reset), want: "0 1 2 0 1 2"},
-	"unavailable":           {scripts: accepted(fake.Store(2), fake.Ack(0), fake.Fail(codes.Unavailable)), want: "0 1 1 2"},
-	"failed precondition":   {scripts: accepted(fake.Lose(1), fake.Fail(codes.FailedPrecondition))},
-	"invalid once":          {scripts: accepted(fake.Lose(1), fake.Fail(codes.InvalidArgument)), set: settings{"max_inflight_messages": 1}},
-	"expired in mid-stream": {scripts: accepted(fake.Lose(1), fake.ExpireTokens, fake.Fail(codes.Unauthenticated))},
-	"progress resets":       {scripts: slices.Repeat(accepted(fake.Store(1), fake.AckStored, fake.Fail(codes.Internal)), 3), set: settings{"retries": 1}},
-	"signal, no duration":   {scripts: accepted(fake.Lose(3), fake.SignalWithoutDuration, fake.Hang), set: noRetry},
-	"signal, 0s":            {scripts: accepted(fake.Store(3), fake.Ack(1), fake.Signal(0), fake.Hang), set: noRetry, want: "0 1 2 2"},
-	"signal, early acks":    {scripts: accepted(fake.Store(1), fake.Signal(time.Hour), fake.AckStored, fake.Serve), set: noRetry},
-	"signal, no acks":       {scripts: accepted(fake.Lose(3), fake.Signal(5*time.Second), fake.Hang), set: noRetry},
-	"signal, then error":    {scripts: accepted(fake.Lose(3), fake.Signal(time.Hour), fake.Fail(codes.Unavailable)), set: noRetry},
-	"expired at rotation":   {scripts: accepted(fake.Lose(3), fake.ExpireTokens, fake.Signal(0)), set: noRetry},
+	"slow create":            {scripts: []fake.Script{{fake.Pause(time.Second), fake.Accept, fake.Serve}}, set: noRetry},
+	"create refused":         {scripts: reopening(fake.Fail(codes.ResourceExhausted))},
+	"create without id":      {scripts: reopening(fake.AcceptWithoutID, fake.Store(3))},
+	"create ends":            {scripts: reopening()},
+	"denied once":            {scripts: []fake.Script{{fake.Fail(codes.PermissionDenied)}}},
+	"repeated ack":           {scripts: accepted(fake.Store(1), fake.Ack(0), fake.Ack(0), fake.Serve), set: noRetry},
+	"falling ack":            {scripts: accepted(fake.Store(2), fake.Lose(1), fake.Ack(1), fake.Ack(0), fake.Ack(2), fake.Hang)},
+	"negative ack":           {scripts: accepted(fake.Lose(3), fake.Ack(-1), fake.Ack(2), fake.Hang)},
+	"ack without offset":     {scripts: accepted(fake.Lose(3), fake.AckWithoutOffset, fake.Hang)},
+	"ack beyond":             {scripts: accepted(fake.Lose(3), fake.Ack(3), fake.Hang)},
+	"commit and die":         {scripts: accepted(fake.Store(3), fake.Reset), want: "0 1 2 0 1 2"},
+	"unavailable":            {scripts: accepted(fake.Store(2), fake.Ack(0), fake.Fail(codes.Unavailable)), want: "0 1 1 2"},
+	"failed precondition":    {scripts: accepted(fake.Lose(1), fake.Fail(codes.FailedPrecondition))},
+	"invalid once":           {scripts: accepted(fake.Lose(1), fake.Fail(codes.InvalidArgument)), set: settings{"max_inflight_messages": 1}},
+	"expired in mid-stream":  {scripts: accepted(fake.Lose(1), fake.ExpireTokens, fake.Fail(codes.Unauthenticated))},
+	"expired after progress": {scripts: slices.Repeat(accepted(fake.Store(1), fake.AckStored, fake.Fail(codes.Unauthenticated)), 2)},
+	"progress resets":        {scripts: slices.Repeat(accepted(fake.Store(1), fake.AckStored, fake.Fail(codes.Internal)), 3), set: settings{"retries": 1}},
+	"signal, no duration":    {scripts: accepted(fake.Lose(3), fake.SignalWithoutDuration, fake.Hang), set: noRetry},
+	"signal, 0s":             {scripts: accepted(fake.Store(3), fake.Ack(1), fake.Signal(0), fake.Hang), set: noRetry, want: "0 1 2 2"},
+	"signal, early acks":     {scripts: accepted(fake.Store(1), fake.Signal(time.Hour), fake.AckStored, fake.Serve), set: noRetry},
+	"signal, no acks":        {scripts: accepted(fake.Lose(3), fake.Signal(5*time.Second), fake.Hang), set: noRetry},
+	"signal, then error":     {scripts: accepted(fake.Lose(3), fake.Signal(time.Hour), fake.Fail(codes.Unavailable)), set: noRetry},
+	"expired at rotation":    {scripts: accepted(fake.Lose(3), fake.ExpireTokens, fake.Signal(0)), set: noRetry},
 }
 
 func (c trouble) meet(w *world) {
@@ -86,12 +87,13 @@ func TestTroubleThatPasses(t *testing.T) {
 func TestTroubleThatEndsTheSession(t *testing.T) {
 	denied := fake.Script{fake.Fail(codes.PermissionDenied)}
 	together(t, map[string]trouble{
-		"accept and drop": {slices.Repeat(accepted(fake.Lose(1), fake.Reset), 3), settings{"retries": 2}, "no progress after 2 retries", sdk.KindRetryable},
-		"no ack":          {accepted(fake.Store(3), fake.Hang), settings{"retries": 0, "ack_timeout": "200ms"}, "ack_timeout", sdk.KindRetryable},
-		"table gone":      {accepted(fake.Lose(1), fake.Fail(codes.NotFound)), nil, "NotFound", sdk.KindFatal},
-		"unimplemented":   {reopening(fake.Fail(codes.Unimplemented)), nil, "check endpoint", sdk.KindFatal},
-		"bad descriptor":  {reopening(fake.Fail(codes.InvalidArgument)), nil, "InvalidArgument", sdk.KindFatal},
-		"denied twice":    {append(reopening(denied...), denied), nil, "MODIFY", sdk.KindFatal},
+		"accept and drop":      {slices.Repeat(accepted(fake.Lose(1), fake.Reset), 3), settings{"retries": 2}, "no progress after 2 retries", sdk.KindRetryable},
+		"no ack":               {accepted(fake.Store(3), fake.Hang), settings{"retries": 0, "ack_timeout": "200ms"}, "ack_timeout", sdk.KindRetryable},
+		"table gone":           {accepted(fake.Lose(1), fake.Fail(codes.NotFound)), nil, "NotFound", sdk.KindFatal},
+		"unimplemented":        {reopening(fake.Fail(codes.Unimplemented)), nil, "check endpoint", sdk.KindFatal},
+		"bad descriptor":       {reopening(fake.Fail(codes.InvalidArgument)), nil, "InvalidArgument", sdk.KindFatal},
+		"denied in mid-stream": {slices.Repeat(accepted(fake.Lose(1), denied[0]), 2), nil, "MODIFY", sdk.KindFatal},
+		"denied twice":         {append(reopening(denied...), denied), nil, "MODIFY", sdk.KindFatal},
 	}, func(t *testing.T, c trouble) {
 		w := plainWorld(t)
 		c.meet(w)

@@ -40,7 +40,7 @@ func (c *call) whileWriting(err error) error {
 		return fmt.Errorf("%w: %w", ErrRefused, c.readable(err))
 	case deniesAccess(err): // the token may have expired; the next connection will tell
 		c.to.Token.Forget()
-		return c.readable(err)
+		return fmt.Errorf("%w: %w; %s", errDenied, c.readable(err), final[code])
 	}
 	return c.whileOpening(err)
 }

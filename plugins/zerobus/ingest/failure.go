@@ -20,6 +20,10 @@ func (s *Stream) spendRetry(err error) error {
 	if endsStream(err) {
 		return err
 	}
+	if errors.Is(err, errDenied) && errors.Is(s.lastFailure, errDenied) {
+		return sdk.Errorf(sdk.KindFatal, "", "%w", err)
+	}
+	s.lastFailure = err
 	if s.failures++; s.failures > s.opt.Retries {
 		return fmt.Errorf("no progress after %d retries: %w", s.opt.Retries, err)
 	}
@@ -33,7 +37,7 @@ func (s *Stream) waitFor(reason string) {
 }
 
 func (s *Stream) progress() {
-	s.failures, s.ackDue = 0, time.Time{}
+	s.failures, s.lastFailure, s.ackDue = 0, nil, time.Time{}
 	if next := s.queue.at(0); next == nil || !next.suspect {
 		sdk.DoneWaiting(s.waitKey)
 	}

@@ -40,6 +40,7 @@ type Stream struct {
 	conn        Conn
 	connectedAt time.Time
 	failures    int
+	lastFailure error // nil after progress
 	// ackDue outlasts a close signal, so that a server cannot stall a stream by sending those.
 	ackDue time.Time
 }

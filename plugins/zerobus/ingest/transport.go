@@ -39,3 +39,6 @@ type Event struct {
 
 // ErrRefused marks an error of Recv that blames some unacknowledged record.
 var ErrRefused = errors.New("the service refuses a record")
+
+// errDenied marks an error of Recv that is final if the next connection ends with it too.
+var errDenied = errors.New("the service denies access")
