@@ -39,17 +39,32 @@ func (t *Token) Get(ctx context.Context) (string, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now := time.Now()
-	if now.Before(t.renewAt) {
+	if now.Before(t.renewAt) && now.Before(t.endsAt) {
 		return t.value, nil
 	}
-	g, err := t.fetch(ctx)
+	g, err := t.renew(ctx)
 	switch {
 	case err == nil:
 		t.value, t.renewAt, t.endsAt = g.Token, now.Add(g.lifetime()*2/3), now.Add(g.lifetime())
 	case sdk.KindOf(err) == sdk.KindFatal || !time.Now().Before(t.endsAt):
 		return "", err
+	default:
+		t.renewAt = time.Now().Add(renewalPause)
 	}
 	return t.value, nil
+}
+
+// renewalPause keeps the streams that share a token from each repeating a failed renewal.
+const renewalPause = 30 * time.Second
+
+// renew leaves most of the caller's time for using the old token, if that is still valid.
+func (t *Token) renew(ctx context.Context) (grant, error) {
+	if deadline, ok := ctx.Deadline(); ok && deadline.Before(t.endsAt) {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, time.Until(deadline)/3)
+		defer cancel()
+	}
+	return t.fetch(ctx)
 }
 
 // Forget drops a token that a server has turned down.

@@ -31,6 +31,22 @@ func TestTokenIsRenewedEarly(t *testing.T) {
 	})
 }
 
+func TestRenewalThatHangsLeavesTimeToUseTheOldToken(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		token := Token{value: "old", endsAt: time.Now().Add(time.Minute), fetch: func(ctx context.Context) (grant, error) {
+			<-ctx.Done()
+			return grant{}, ctx.Err()
+		}}
+		ctx, cancel := context.WithTimeout(t.Context(), 15*time.Second)
+		defer cancel()
+		for stream := range 64 {
+			if got, err := token.Get(ctx); got != "old" || ctx.Err() != nil {
+				t.Fatalf("stream %d got %q and %v, and its context has %v", stream, got, err, ctx.Err())
+			}
+		}
+	})
+}
+
 // Only text is parsed here.
 func TestParseAddress(t *testing.T) {
 	for text, want := range map[string]string{"A.invalid/?o=1": "https://a.invalid", "http://a.invalid": "<nil>", "http://localhost": "http://localhost"} {
