@@ -51,11 +51,12 @@ func keptBeforeTheAnswer(t *testing.T) {
 }
 
 func toldByTheSchema(t *testing.T) {
-	w := newWorld(t, "id TINYINT NOT NULL, l ARRAY<STRUCT<b: BOOLEAN NOT NULL>>, m MAP<STRING, DOUBLE>, s STRING", zerobustest.Options{})
+	w := newWorld(t, "id TINYINT NOT NULL, l ARRAY<STRUCT<b: BOOLEAN NOT NULL>>, m MAP<STRING, DOUBLE>, s STRING, b BINARY, v VARIANT, d DECIMAL(4,2)", zerobustest.Options{})
 	bad := []string{``, `[]`, `{`, `{"id":1} x`, `{}`, `{"id":null}`, `{"id":"1"}`, `{"id":128}`, `{"id":1.5}`, `{"id":1,"id":2}`, `{"id":1]`,
-		`{"id":1,"l":[{}]}`, `{"id":1,"l":[{"b":0}]}`, `{"id":1,"l":{}}`, `{"id":1,"m":{"k":"v"}}`, `{"id":1,"s":1}`, "{\"id\":1,\"s\":\"\xff\"}"}
+		`{"id":1,"l":[{}]}`, `{"id":1,"l":[{"b":0}]}`, `{"id":1,"l":{}}`, `{"id":1,"m":{"k":"v"}}`, `{"id":1,"s":1}`, "{\"id\":1,\"s\":\"\xff\"}",
+		`{"id":1,"b":"no base64!"}`, `{"id":1,"v":"text"}`, `{"id":1,"d":"n/a"}`, `{"id":1,"d":""}`, `{"id":1,"d":"-100.1"}`}
 	w.open(nil)
-	w.write(batch(1, 0, append(bad, ` {"id":-128,"l":[{"b":true},null],"m":{"k":1e3},"s":null} `)...))
+	w.write(batch(1, 0, append(bad, ` {"id":-128,"l":[{"b":true},null],"m":{"k":1e3},"s":null,"b":"\/w==","v":"{\"a\":1}","d":"-099.99"} `)...))
 	if o := w.outcome(sdk.Rejected); len(o.Rejected) != len(bad) || w.Counts().Streams != 1 {
 		t.Errorf("with %d connections it rejected %+v", w.Counts().Streams, o.Rejected)
 	}

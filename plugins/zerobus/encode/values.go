@@ -3,9 +3,13 @@ package encode
 import (
 	"bytes"
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
+	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/go-json-experiment/json/jsontext"
 
@@ -82,25 +86,47 @@ func (c *Checker) value(name string, t *delta.Type) error {
 	if err != nil || v.Kind() == 'n' {
 		return err
 	}
-	if want, ok := takes(t.Kind, v); !ok {
+	if want, ok := takes(t, v); !ok {
 		return &Misfit{name, fmt.Sprintf("needs %s for %s", want, t)}
 	}
 	return nil
 }
 
-func takes(k delta.Kind, v jsontext.Value) (want string, ok bool) {
-	switch k {
+func takes(t *delta.Type, v jsontext.Value) (want string, ok bool) {
+	switch t.Kind {
 	case delta.Boolean:
 		return "true or false", v.Kind() == 't' || v.Kind() == 'f'
 	case delta.Float, delta.Double:
 		return "a number", v.Kind() == '0'
-	case delta.String, delta.Decimal, delta.Variant, delta.Binary:
+	case delta.Decimal, delta.Variant, delta.Binary:
+		text, err := jsontext.AppendUnquote(nil, v)
+		want, ok = takesText(t, text)
+		return want, ok && err == nil
+	case delta.String:
 		return "a string", v.Kind() == '"'
 	case delta.Struct, delta.Map:
 		return "an object", false
 	case delta.Array:
 		return "an array", false
 	}
-	_, err := strconv.ParseInt(string(v), 10, k.Bits())
-	return "a whole number in range", err == nil || k.Bits() == 0
+	_, err := strconv.ParseInt(string(v), 10, t.Kind.Bits())
+	return "a whole number in range", err == nil || t.Kind.Bits() == 0
+}
+
+// takesText leaves doubtful cases, such as padding and rounding, to the service.
+func takesText(t *delta.Type, text []byte) (want string, ok bool) {
+	switch t.Kind {
+	case delta.Binary:
+		return "a base64 string", !slices.ContainsFunc(text, outsideBase64)
+	case delta.Variant:
+		return "a string of JSON text", json.Valid(text)
+	}
+	limit := math.Pow10(t.Precision-t.Scale) * (1 + 1e-15) // floats round
+	n, err := strconv.ParseFloat(string(bytes.TrimSpace(text)), 64)
+	return "a string with a number in range", err == nil && math.Abs(n) <= limit
+}
+
+func outsideBase64(c byte) bool {
+	alphanumeric := 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || '0' <= c && c <= '9'
+	return !alphanumeric && strings.IndexByte("+/-_=\r\n", c) < 0
 }
