@@ -7,6 +7,7 @@
 package typed
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 
@@ -37,6 +38,7 @@ type Tables struct {
 func New(cfg Config) *Tables {
 	t := &Tables{cfg: cfg}
 	t.totals.log, t.totals.counts = cfg.Logger.With("sink", cfg.Name), map[Tally]int64{}
+	t.totals.whereToLook = cmp.Or(cfg.Caps.RefusedIn, "twg refused list")
 	t.share.limit = cfg.MaxRefusedPercent
 	t.fetches.contracts, t.fetches.byStream = cfg.Contracts, map[sdk.Stream]*Fetch{}
 	return t

@@ -15,7 +15,8 @@ const logEvery = time.Minute
 
 // totals count the outcomes that are durable.
 type totals struct {
-	log *slog.Logger
+	log         *slog.Logger
+	whereToLook string // for refused records
 
 	mu      sync.Mutex
 	counts  map[Tally]int64
@@ -40,7 +41,7 @@ func (t *totals) mention(s sdk.Stream, runs []run) {
 	defer t.mu.Unlock()
 	if i := slices.IndexFunc(runs, func(r run) bool { return r.Outcome == Refused }); i >= 0 && time.Since(t.logged) >= logEvery {
 		t.logged = time.Now()
-		t.log.Info("some records were refused; twg refused list says why", "so_far", t.refused,
+		t.log.Info("some records were refused; "+t.whereToLook+" says why", "so_far", t.refused,
 			"contract", runs[i].Contract, "reason", string(runs[i].Reason), "rule", runs[i].Rule, "stream", s.String(), "position", runs[i].last)
 	}
 }

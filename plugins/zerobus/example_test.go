@@ -82,7 +82,7 @@ func TestExampleWithARowThatTheTableRefuses(t *testing.T) {
 		t.Errorf("the server was contacted: %+v", server.Counts())
 	}
 
-	u.twg("run --until-caught-up --json", text, true, `"clean": ?1706, ?"refused": ?1\b`)
+	u.twg("run --until-caught-up --json", text, true, `refused; table main.default.earthquakes_refused says why.*"clean": ?1706, ?"refused": ?1\b`)
 	rows, kept := must(server.Rows("main.default.earthquakes")), must(server.Rows("main.default.earthquakes_refused"))
 	if len(rows) != 1706 || len(kept) != 1 || !bytes.Contains(kept[0].Raw().Value, []byte("nn00620593")) {
 		t.Fatalf("%d rows, and refused: %v", len(rows), kept)
