@@ -81,7 +81,7 @@ func (w *wire) play(t *testing.T) string {
 		}
 	})
 	for tag := range 3 {
-		m := ingest.NewMessage(w, 0)
+		m := ingest.NewMessage(w, 0, 0)
 		m.Add(tag, nil)
 		_ = s.Send(t.Context(), m) // Run has the same error
 	}

@@ -11,6 +11,7 @@ import (
 // cell is one value. Its column's type says which member counts.
 type cell struct {
 	null  bool
+	utf8  bool  // s is known to be valid
 	n     int64 // also a bool
 	f     float64
 	s     string // also bytes
@@ -21,6 +22,8 @@ type cell struct {
 func bytesCell(b []byte) cell {
 	return cell{null: b == nil, s: unsafe.String(unsafe.SliceData(b), len(b))}
 }
+
+func textCell(s string) cell { return cell{s: s, utf8: utf8.ValidString(s)} }
 
 // Misfit is a value that its column cannot hold.
 type Misfit struct{ Column, Problem string }
@@ -36,7 +39,7 @@ func (f *field) check(c *cell) error {
 		return &Misfit{f.Name, lacksValue}
 	case c.n<<f.spareBits>>f.spareBits != c.n:
 		return &Misfit{f.Name, fmt.Sprintf("is %s, too small for %d", f.Type, c.n)}
-	case f.Type.Kind == delta.String && !utf8.ValidString(c.s):
+	case f.Type.Kind == delta.String && !c.utf8 && !utf8.ValidString(c.s):
 		return &Misfit{f.Name, "is STRING, and the value is not UTF-8"}
 	}
 	return nil

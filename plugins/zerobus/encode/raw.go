@@ -1,7 +1,6 @@
 package encode
 
 import (
-	"encoding/hex"
 	"time"
 
 	"github.com/twg-io/twg/sdk"
@@ -47,6 +46,7 @@ func Refused() Shape {
 type Encoder struct {
 	row, headers, pairs []cell
 	id                  [36]byte
+	stream              streamCells
 	out                 []byte
 }
 
@@ -77,9 +77,25 @@ func (e *Encoder) setRecord(b *sdk.Batch, i int) {
 
 func (e *Encoder) addOrigin(b *sdk.Batch, i int) {
 	f := b.Frame
-	s := f.Stream(f.StreamIndex(i))
-	e.row = append(e.row, bytesCell(appendUUID(e.id[:0], b.ID(i))), cell{s: s.Cluster}, cell{s: s.Topic}, cell{s: s.Incarnation},
-		cell{n: int64(s.Partition)}, cell{n: f.Position(i)}, cell{n: f.TimestampMS(i)})
+	id := bytesCell(formatUUID(&e.id, b.ID(i)))
+	id.utf8 = true
+	e.row = append(append(e.row, id), e.stream.of(f, f.StreamIndex(i))...)
+	e.row = append(e.row, cell{n: f.Position(i)}, cell{n: f.TimestampMS(i)})
+}
+
+// streamCells remembers the last stream, so that its names are not checked for every row.
+type streamCells struct {
+	frame frame.View
+	index int
+	cells [4]cell
+}
+
+func (c *streamCells) of(f frame.View, index int) []cell {
+	if c.frame != f || c.index != index {
+		s := f.Stream(index)
+		*c = streamCells{f, index, [4]cell{textCell(s.Cluster), textCell(s.Topic), textCell(s.Incarnation), {n: int64(s.Partition)}}}
+	}
+	return c.cells[:]
 }
 
 func (e *Encoder) headerCell(f frame.View, i int) cell {
@@ -91,9 +107,11 @@ func (e *Encoder) headerCell(f frame.View, i int) cell {
 	return cell{items: e.headers}
 }
 
-func appendUUID(dst []byte, id [16]byte) []byte {
-	for _, group := range [][]byte{id[:4], id[4:6], id[6:8], id[8:10]} {
-		dst = append(hex.AppendEncode(dst, group), '-')
+func formatUUID(dst *[36]byte, id [16]byte) []byte {
+	const digits = "0123456789abcdef"
+	dst[8], dst[13], dst[18], dst[23] = '-', '-', '-', '-'
+	for i, at := range [16]uint8{0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34} {
+		dst[at], dst[at+1] = digits[id[i]>>4], digits[id[i]&15]
 	}
-	return hex.AppendEncode(dst, id[10:])
+	return dst[:]
 }

@@ -31,9 +31,9 @@ type Message struct {
 	lent atomic.Int32
 }
 
-// NewMessage returns an empty message with room for some bytes.
-func NewMessage(owner Owner, room int) *Message {
-	return &Message{owner: owner, body: newBody(room)}
+// NewMessage returns an empty message with room for some bytes and records.
+func NewMessage(owner Owner, room, records int) *Message {
+	return &Message{owner: owner, body: newBody(room), tags: make([]int, 0, records)}
 }
 
 // Add copies a record into m.
@@ -42,12 +42,15 @@ func (m *Message) Add(tag int, record []byte) {
 	m.tags = append(m.tags, tag)
 }
 
+// Tags are those of its records, in order.
+func (m *Message) Tags() []int { return m.tags }
+
 // SizeWith is the size that m would have with one more record.
 func (m *Message) SizeWith(record []byte) int {
 	return len(m.body) + 1 + protowire.SizeBytes(len(record))
 }
 
-func (m *Message) memory() int { return cap(m.body) + 8*len(m.tags) }
+func (m *Message) memory() int { return cap(m.body) + 8*cap(m.tags) }
 
 // splitInto balances round trips (one a part) against reconnects (one a split).
 const splitInto = 8

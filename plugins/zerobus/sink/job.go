@@ -43,12 +43,21 @@ func newJob(w *writer, b *sdk.Batch, parts []*sinkkit.Part) *job {
 	return j
 }
 
+// bySpan calls f for each run of n rows that belong to one span.
+func (j *job) bySpan(rows []int, f func(s *span, n int64)) {
+	start := 0
+	for i, row := range rows {
+		if s := j.spanOf[row]; i+1 == len(rows) || j.spanOf[rows[i+1]] != s {
+			f(s, int64(i+1-start))
+			start = i + 1
+		}
+	}
+}
+
 // Acked settles rows.
 func (j *job) Acked(rows []int) {
 	var done []*span
-	for _, row := range rows {
-		done = j.spanOf[row].settle(done)
-	}
+	j.bySpan(rows, func(s *span, n int64) { done = s.settle(n, done) })
 	j.answer(done)
 }
 
@@ -56,14 +65,14 @@ func (j *job) Acked(rows []int) {
 func (j *job) packed() {
 	var done []*span
 	for _, s := range j.spans {
-		done = s.settle(done)
+		done = s.settle(1, done)
 	}
 	j.answer(done)
 }
 
 // settle appends s to done if nothing else of it is open.
-func (s *span) settle(done []*span) []*span {
-	if s.open.Add(-1) == 0 {
+func (s *span) settle(rows int64, done []*span) []*span {
+	if s.open.Add(-rows) == 0 {
 		return append(done, s)
 	}
 	return done

@@ -101,7 +101,6 @@ func (p *packer) place(ctx context.Context, to route, row int, record []byte, mi
 	}
 	m, err := p.messageFor(ctx, to, record)
 	if err == nil {
-		p.spanOf[row].open.Add(1)
 		m.Add(row, record)
 	}
 	return err
@@ -114,9 +113,10 @@ func (p *packer) messageFor(ctx context.Context, to route, record []byte) (m *in
 		return m, nil
 	}
 	if m != nil {
-		err = to.stream.Send(ctx, m)
+		err = p.send(ctx, to.stream, m)
 	}
-	m = ingest.NewMessage(delivery{p.job, to.target}, min(limit, p.expectedBytes(to.target, record)))
+	room := min(limit, p.expectedBytes(to.target, record))
+	m = ingest.NewMessage(delivery{p.job, to.target}, room, room/(len(record)+4))
 	p.filling[to.stream] = m
 	return m, err
 }
@@ -129,9 +129,15 @@ func (p *packer) expectedBytes(t *target, record []byte) int {
 	return (len(record)*17/16 + 4) * p.batch.NumRows() / min(t.width, len(p.spans)) / len(p.w.tables)
 }
 
+// send counts the rows of m as open before any can be acknowledged.
+func (p *packer) send(ctx context.Context, to *ingest.Stream, m *ingest.Message) error {
+	p.bySpan(m.Tags(), func(s *span, n int64) { s.open.Add(n) })
+	return to.Send(ctx, m)
+}
+
 func (p *packer) flush(ctx context.Context) error {
 	for s, m := range p.filling {
-		if err := s.Send(ctx, m); err != nil {
+		if err := p.send(ctx, s, m); err != nil {
 			return err
 		}
 	}
