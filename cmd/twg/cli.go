@@ -14,8 +14,8 @@ import (
 // cli is the grammar of the command line.
 type cli struct {
 	PluginDir string `help:"Directory of plugin programs (default: plugin_dir of the file, else beside twg)." env:"TWG_PLUGIN_DIR" placeholder:"DIR"`
-	LogLevel  string `help:"Least level that is logged: debug, info, warn, error." enum:"debug,info,warn,error" default:"info"`
-	LogFormat string `help:"Form of log lines: text or json." enum:"text,json" default:"text"`
+	LogLevel  string `help:"Minimum log level: debug, info, warn, error." enum:"debug,info,warn,error" default:"info"`
+	LogFormat string `help:"Log format: text or json." enum:"text,json" default:"text"`
 
 	Validate validateCmd `cmd:"" help:"Check pipeline files. No service is contacted and no record is read."`
 	Plan     planCmd     `cmd:"" help:"Explain what a pipeline file guarantees, before anything runs."`
@@ -27,13 +27,13 @@ type cli struct {
 	Recover  recoverCmd  `cmd:"" help:"Rebuild what a secondary sink lacks from the primary-raw sink, now."`
 	Refused  refusedCmd  `cmd:"" help:"Look at the records that typed sinks have refused, and retry them."`
 	Skip     skipCmd     `cmd:"" help:"Save one record to a file and go on without it, or send it again."`
-	Reset    resetCmd    `cmd:"" help:"Begin streams anew, after saying what that repeats or deletes."`
-	Raw      rawCmd      `cmd:"" help:"Look after the primary-raw sink."`
-	Lake     lakeCmd     `cmd:"" help:"Look after a directory of Parquet files."`
-	Fmt      fmtCmd      `cmd:"" help:"Bring pipeline files into the standard layout."`
+	Reset    resetCmd    `cmd:"" help:"Start streams over, after showing what that repeats or deletes."`
+	Raw      rawCmd      `cmd:"" help:"Maintain the primary-raw sink."`
+	Lake     lakeCmd     `cmd:"" help:"Maintain a directory of Parquet files."`
+	Fmt      fmtCmd      `cmd:"" help:"Format pipeline files."`
 	Plugins  pluginsCmd  `cmd:"" help:"List or pin plugin programs."`
 	Dev      devCmd      `cmd:"" help:"Services for trying twg out."`
-	Version  versionCmd  `cmd:"" help:"Say which version this is."`
+	Version  versionCmd  `cmd:"" help:"Print the version."`
 }
 
 // app is what a command works with.
@@ -54,7 +54,7 @@ func Main(args []string, stdin io.Reader, stdout, stderr io.Writer, plugins laun
 	var c cli
 	exited := -1
 	parser, err := kong.New(&c, kong.Name("twg"),
-		kong.Description("twg moves records from a source to durable sinks and commits a position only behind what is durable."),
+		kong.Description("twg moves records from a source to durable sinks and commits a position only once its records are durable."),
 		kong.Writers(stdout, stderr), kong.Exit(func(code int) { exited = code }),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true}))
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 )
 
 type devCmd struct {
-	Kafka   devKafkaCmd   `cmd:"" help:"Serve the Kafka protocol from this process, with topics loaded from files. For trying out; no product broker."`
+	Kafka   devKafkaCmd   `cmd:"" help:"Serve the Kafka protocol from this process, with topics loaded from files. Not for production."`
 	Zerobus devZerobusCmd `cmd:"" help:"Serve a fake of Zerobus Ingest, and print the rows that come."`
 }
 

@@ -22,7 +22,7 @@ func endHung(stderr io.Writer, why error) {
 	dump := goroutines()
 	within(lastWords, killAll)
 	within(lastWords, func() {
-		fmt.Fprintf(stderr, "twg: %v; this is a bug of twg: please report it with what follows\n\n%s\n", why, dump)
+		fmt.Fprintf(stderr, "twg: %v; this is a bug in twg: please report it with what follows\n\n%s\n", why, dump)
 	})
 	os.Exit(exitStuck)
 }

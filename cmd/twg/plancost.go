@@ -31,10 +31,10 @@ func gatingCosts(p *checkedPipeline) []cost {
 	sink := p.gate().plugin.caps
 	return []cost{
 		{"the host is killed", hostKilled(p) + shedByHost(p)},
-		{"the source plugin is killed", "It is started again. " + hostKilled(p)},
-		{"the " + gatePart(p, "sink plugin", "plugin") + " is killed", "It is started again and is sent what it had not confirmed, from the host's memory. " + redelivery(sink)},
+		{"the source plugin is killed", "It is restarted. " + hostKilled(p)},
+		{"the " + gatePart(p, "sink plugin", "plugin") + " is killed", "It is restarted and sent what it had not confirmed, from the host's memory. " + redelivery(sink)},
 		{"the source's server is away", serverAway(p)},
-		{"the " + gatePart(p, "sink's target", "target") + " is away", "The write is tried again without end. Reading pauses once at most " + bytesText(p.MemoryBudget) + " are unconfirmed. " + whileAway(p) + rawAway(p)},
+		{"the " + gatePart(p, "sink's target", "target") + " is away", "The write is retried indefinitely. Reading pauses once at most " + bytesText(p.MemoryBudget) + " are unconfirmed. " + whileAway(p) + rawAway(p)},
 		{"power is lost", "What the sink has confirmed is on stable storage and stays. " + hostKilled(p)},
 		{"another host has the same stream", zombie(p)},
 		{"a record is refused", refusedByGate(p)},
@@ -47,7 +47,7 @@ func refusedByGate(p *checkedPipeline) string {
 	if gate := p.gate(); gate.keepsRefused() {
 		return keptRefused(p, gate) + fmt.Sprintf(" A record of more than %s halts it too.", bytesText(p.MaxRecordBytes))
 	}
-	return fmt.Sprintf("A record that the sink refuses for good, or of more than %s, halts the pipeline, which names it. Nothing behind it is committed.", bytesText(p.MaxRecordBytes))
+	return fmt.Sprintf("A record that the sink permanently rejects, or one larger than %s, halts the pipeline, which names it. Nothing after it is committed.", bytesText(p.MaxRecordBytes))
 }
 
 // gatePart names a part of the sink that gates: alone where there is no other
@@ -62,9 +62,9 @@ func gatePart(p *checkedPipeline, alone, part string) string {
 // hostKilled: what is lost with the host's memory.
 func hostKilled(p *checkedPipeline) string {
 	if p.source.caps.Origin == sdk.OriginNonReplayable {
-		return "LOSS: what the source had delivered and the sink had not confirmed cannot be had again."
+		return "LOSS: what the source had delivered and the sink had not confirmed cannot be read again."
 	}
-	return "Reading goes on from " + resumePoint(p) + ". " + redelivery(p.gate().plugin.caps) + ifResumed(p)
+	return "Reading resumes from " + resumePoint(p) + ". " + redelivery(p.gate().plugin.caps) + ifResumed(p)
 }
 
 // ifResumed: what a resumable source needs for that.
@@ -72,16 +72,16 @@ func ifResumed(p *checkedPipeline) string {
 	if p.source.caps.Origin != sdk.OriginResumable {
 		return ""
 	}
-	return " That needs whoever sends the records to keep them until they are durable, and to send them again."
+	return " The sender must keep records until they are durable, and resend them."
 }
 
 // whileAway says who keeps what is not read.
 func whileAway(p *checkedPipeline) string {
 	switch p.source.caps.Origin {
 	case sdk.OriginNonReplayable:
-		return "Nothing that was read is lost; what cannot wait outside meanwhile is."
+		return "Nothing that was read is lost, but senders may drop records while they wait."
 	case sdk.OriginResumable:
-		return "Nothing is lost while whoever sends the records keeps them."
+		return "Nothing is lost as long as the sender keeps the records."
 	}
 	return "Nothing is lost while the source's server keeps the records."
 }
@@ -100,40 +100,40 @@ func resumePoint(p *checkedPipeline) string {
 func redelivery(sink sdk.Capabilities) string {
 	switch {
 	case sink.OffsetStore, sink.Idempotent:
-		return "Nothing is lost; what was in flight is delivered again, and no record is there twice."
+		return "Nothing is lost; what was in flight is delivered again, and no record is stored twice."
 	case sink.AppendOnly:
-		return "Nothing is lost; what was in flight (at most the memory budget) can be there twice."
+		return "Nothing is lost; what was in flight (at most the memory budget) can be stored twice."
 	}
-	return "Nothing is lost; what was in flight (at most the memory budget) is delivered again, and the sink does not say whether it is there twice."
+	return "Nothing is lost; what was in flight (at most the memory budget) is delivered again, and the sink does not say whether it is stored twice."
 }
 
 func serverAway(p *checkedPipeline) string {
 	if p.source.caps.Position == sdk.PositionBroker {
-		return "Reading and commits pause and go on by themselves. What is durable stays; if the server has given the streams away meanwhile, what was not committed is delivered again."
+		return "Reading and commits pause and resume automatically. What is durable stays; if the server has reassigned the streams meanwhile, what was not committed is delivered again."
 	}
-	return "Reading pauses and goes on by itself."
+	return "Reading pauses and resumes automatically."
 }
 
 func zombie(p *checkedPipeline) string {
 	switch fencing := p.gate().plugin.caps.Fencing; {
 	case fencing && p.source.caps.Position == sdk.PositionStore:
-		return "The older one is refused by the sink (epochs) and halts: nothing shares out the streams."
+		return "The older one is refused by the sink (epochs) and halts: no server assigns these streams."
 	case fencing:
 		return "The older one is refused by the sink (epochs)."
 	}
-	return "The sink has no fence: until the older one notices, both can write, and records can be there twice."
+	return "The sink has no fence: until the older one notices, both can write, and records can be stored twice."
 }
 
 func gone(p *checkedPipeline) string {
 	if p.OnGap == config.OnGapContinue {
-		return "An alarm names the positions, and reading goes on behind them."
+		return "An alarm names the positions, and reading continues after them."
 	}
 	return "The pipeline halts and names the positions."
 }
 
 func cut(p *checkedPipeline) string {
 	if p.OnDivergence == config.OnDivergenceNewIncarnation {
-		return "An alarm names the position, and what stands there now is read as another stream. What was read before stays."
+		return "An alarm names the position, and the log's new content is read as another stream. What was read before stays."
 	}
 	return "The pipeline halts and names the position, if the source can tell."
 }
@@ -142,7 +142,7 @@ func cut(p *checkedPipeline) string {
 func optOuts(p *checkedPipeline) []string {
 	out := []string{}
 	if p.source != nil && p.source.caps.Origin == sdk.OriginNonReplayable {
-		out = append(out, fmt.Sprintf("accept_loss: records of %q that a crash finds in flight are lost.", p.Source.Plugin))
+		out = append(out, fmt.Sprintf("accept_loss: records of %q in flight during a crash are lost.", p.Source.Plugin))
 	}
 	if p.source != nil && p.OnGap == config.OnGapContinue {
 		out = append(out, `on_gap = "continue": records that the source's server has removed are skipped, with an alarm.`)

@@ -26,7 +26,7 @@ func guarantee(p *checkedPipeline) []string {
 		out = append(out, fmt.Sprintf("The sink confirms when a file is complete; the host asks for it after %s at the latest.", p.MaxAckDelay))
 	}
 	if caps.AppendOnly {
-		out = append(out, "The target is append-only: a record that is delivered again is there twice.")
+		out = append(out, "The target is append-only: a record that is delivered again is stored twice.")
 	}
 	if len(p.secondaries()) > 0 {
 		return append(out, rawFirstGuarantee(p)...)
@@ -98,14 +98,14 @@ func namesAre(sinks []checkedSink) string {
 // orderText explains the order in which a sink gets its rows, given that the live
 // lane and recovery write at the same time.
 func orderText(s checkedSink) string {
-	order := fmt.Sprintf("Rows reach %q out of order: what is rebuilt comes beside what is new.", s.Name)
+	order := fmt.Sprintf("Rows reach %q out of order: rebuilt rows arrive alongside new ones.", s.Name)
 	switch caps := s.plugin.caps; {
 	case s.upserts():
 		return fmt.Sprintf("Rows reach %q in order, because recovery alone feeds it: it is a second or two behind the raw sink, and stands still while no host does recovery.", s.Name)
 	case caps.Idempotent:
-		return order + " No record is there twice."
+		return order + " No record is stored twice."
 	case caps.AppendOnly:
-		return order + " It is append-only, so a row can be there twice, but in these cases only: late rows of a recovery host whose lease ran out or of a host that lost the stream; what was sent again after a crash; a write whose answer was lost. Never because a batch was on its way when a window was planned."
+		return order + " It is append-only, so a row can be stored twice, but in these cases only: late rows of a recovery host whose lease ran out or of a host that lost the stream; what was sent again after a crash; a write whose answer was lost. Never because a batch was on its way when a window was planned."
 	}
 	return order + " It does not say what becomes of a row that comes twice; that happens after a crash, when a lease ran out or a stream changed hosts, and when an answer was lost."
 }
@@ -119,5 +119,5 @@ func roleText(p *checkedPipeline) []string {
 	case config.RoleRecovery:
 		return []string{windows}
 	}
-	return []string{windows, fmt.Sprintf("This host does both; recovery has a budget of its own (%s) and yields to what is new.", bytesText(r.Budget))}
+	return []string{windows, fmt.Sprintf("This host does both; recovery has a budget of its own (%s) and yields to live traffic.", bytesText(r.Budget))}
 }

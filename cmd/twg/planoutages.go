@@ -126,7 +126,7 @@ func outageNotes(p *checkedPipeline) []string {
 		out = append(out, "* "+why)
 	}
 	if len(openOrder(p)) > 0 {
-		out = append(out, "The order of one key in several streams is open; event_time would settle it.")
+		out = append(out, "A key's order across streams is undefined; event_time would settle it.")
 	}
 	if p.source.caps.Origin == sdk.OriginResumable {
 		out = append(out, "Senders must keep each record until it is durable, and send it again if asked.")

@@ -12,21 +12,21 @@ func rebuildCosts(p *checkedPipeline) []cost {
 	if p.Role == config.RoleRecovery {
 		out = append(out,
 			cost{"the source, its plugin or its server dies", "Nothing here: this host does not touch them."},
-			cost{fmt.Sprintf("the plugin or the target of %q dies", p.gate().Name), "Rebuilding pauses and goes on by itself. What secondary sinks hold stays."})
+			cost{fmt.Sprintf("the plugin or the target of %q dies", p.gate().Name), "Rebuilding pauses and resumes automatically. What secondary sinks hold stays."})
 	}
 	for _, s := range p.secondaries() {
 		out = append(out, secondaryCosts(p, s)...)
 	}
 	out = append(out, recoveryHostKilled(p))
 	return append(out, cost{fmt.Sprintf("rows are pruned from %q", p.gate().Name),
-		"twg raw prune leaves what a secondary sink still lacks. What it is made to remove all the same (--even-if-missing) is reported as unrecoverable, never as complete."})
+		"twg raw prune leaves what a secondary sink still lacks. Anything that you force it to remove (--even-if-missing) is reported as unrecoverable, never as complete."})
 }
 
 func secondaryCosts(p *checkedPipeline, s checkedSink) []cost {
-	killed := cost{fmt.Sprintf("the plugin of %q is killed", s.Name), "It is started again and is sent what it had not confirmed; what does not fit into its buffer is rebuilt " + rebuiltBy(p) + "." + unstored(s) + " The source does not wait. " + sentAgain(s)}
+	killed := cost{fmt.Sprintf("the plugin of %q is killed", s.Name), "It is restarted and sent what it had not confirmed; what does not fit into its buffer is rebuilt " + rebuiltBy(p) + "." + unstored(s) + " The source does not wait. " + sentAgain(s)}
 	away := cost{fmt.Sprintf("the target of %q is away", s.Name), fmt.Sprintf("The source and the other sinks go on at full speed. Once %s wait for it, batches are shed and counted; when it is back they are rebuilt %s. Nothing is lost while %q keeps the rows.", bytesText(s.Buffer), rebuiltBy(p), p.gate().Name)}
 	if p.Role == config.RoleRecovery || s.upserts() {
-		killed.Cost = "It is started again, and its window is worked on." + unstored(s) + " " + sentAgain(s)
+		killed.Cost = "It is restarted, and work on its window resumes." + unstored(s) + " " + sentAgain(s)
 		away.Cost = "Its windows wait for it; those of other sinks go on."
 	}
 	if s.keepsRefused() {
@@ -44,7 +44,7 @@ func emptied(s checkedSink) cost {
 		c.Cost = "It is noticed when the next session begins, and what is gone is rebuilt."
 		return c
 	}
-	c.Cost = "Nobody notices, and it does not get again what it had. Give it another name then, and it gets everything."
+	c.Cost = "twg cannot detect this and does not resend the lost rows. Rename the sink to have everything sent again."
 	return c
 }
 
@@ -52,13 +52,13 @@ func emptied(s checkedSink) cost {
 func sentAgain(s checkedSink) string {
 	switch caps := s.plugin.caps; {
 	case caps.Idempotent:
-		return "No record is there twice."
+		return "No record is stored twice."
 	case caps.AppendOnly && caps.FlushesLater():
-		return "What it had written without confirming, or without flushing, can be there twice."
+		return "What it had written without confirming, or without flushing, can be stored twice."
 	case caps.AppendOnly:
-		return "What it had written without confirming is there twice."
+		return "What it had written without confirming is stored twice."
 	}
-	return "It does not say whether what it had written without confirming is there twice."
+	return "It does not say whether what it had written without confirming is stored twice."
 }
 
 // unstored says what becomes of what a sink had confirmed and could still lose.

@@ -61,7 +61,7 @@ func tableGuarantee(p *checkedPipeline) (out []string) {
 		}
 	}
 	if open := openOrder(p); len(open) > 0 {
-		out = append(out, fmt.Sprintf("If one key of %s comes in several streams, as after partitions were added, its order is open: the records' timestamps decide. Set event_time to let a column decide.", strings.Join(open, " or ")))
+		out = append(out, fmt.Sprintf("If one key of %s comes in several streams, as after partitions were added, its order is undefined: the records' timestamps decide. Set event_time to let a column decide.", strings.Join(open, " or ")))
 	}
 	return out
 }

@@ -21,8 +21,8 @@ type rawPruneCmd struct {
 	Below         *int64 `help:"Delete below this position of each stream." placeholder:"POSITION"`
 	OlderThan     string `help:"Delete rows older than this, by their timestamp: 30d, 12h." placeholder:"AGE"`
 	DryRun        bool   `help:"Delete nothing, and say what would be deleted."`
-	KeepRejected  bool   `help:"Keep also rows that a secondary has refused, so that they can still be retried."`
-	EvenIfMissing bool   `help:"Delete also what a secondary still lacks. It cannot be rebuilt any more."`
+	KeepRejected  bool   `help:"Also keep rows that a secondary has refused, so that they can still be retried."`
+	EvenIfMissing bool   `help:"Also delete what a secondary still lacks. It cannot be rebuilt any more."`
 	Unchecked     bool   `help:"Do not ask the secondaries what they hold: go by what they have confirmed."`
 	JSON          bool   `help:"Print JSON."`
 }
@@ -46,11 +46,11 @@ func parseAge(text string) (time.Duration, error) {
 func (c *rawPruneCmd) limits(now time.Time) (below int64, older time.Time, err error) {
 	below = sdk.MaxPosition
 	if c.Below == nil && c.OlderThan == "" {
-		return 0, older, usageError("say what is to go: --below POSITION, --older-than AGE, or both")
+		return 0, older, usageError("say what to delete: --below POSITION, --older-than AGE, or both")
 	}
 	if c.Below != nil {
 		if below = *c.Below; below < 0 || below > sdk.MaxPosition {
-			return 0, older, usageError("--below %d: a position lies between 0 and %d", below, sdk.MaxPosition)
+			return 0, older, usageError("--below %d: a position must be between 0 and %d", below, sdk.MaxPosition)
 		}
 	}
 	if c.OlderThan != "" {
@@ -69,7 +69,7 @@ func (c *rawPruneCmd) check(ctx context.Context, f *storeFile, p *checkedPipelin
 			f.log.Warn("a secondary sink does not say what it holds; what it has lost is not counted", "sink", sink, "error", err)
 			return nil
 		}
-		return fmt.Errorf("nothing was deleted, since secondary sink %q does not say what it holds: %w; see that it answers, or add --unchecked to go by what it has confirmed", sink, err)
+		return fmt.Errorf("nothing was deleted, since secondary sink %q does not say what it holds: %w; make sure it is reachable, or add --unchecked to go by what it has confirmed", sink, err)
 	})
 }
 

@@ -107,10 +107,10 @@ func hasStore(p *checkedPipeline) bool {
 func (f *storeFile) store(ctx context.Context, p *checkedPipeline) (sdk.RecoveryStore, error) {
 	gate := p.gate()
 	if gate.plugin.caps.NoWindows {
-		return nil, usageError("pipeline %q: sink %q (%s) keeps no store that could be asked: it lacks the capability windows", p.Name, gate.Name, gate.Plugin)
+		return nil, usageError("pipeline %q: sink %q (%s) has no store to query: it lacks the capability windows", p.Name, gate.Name, gate.Plugin)
 	}
 	if !hasStore(p) {
-		return nil, usageError("pipeline %q: sink %q (%s) keeps no store that could be asked: it lacks a capability, offset_store or replayable", p.Name, gate.Name, gate.Plugin)
+		return nil, usageError("pipeline %q: sink %q (%s) has no store to query: it lacks a capability, offset_store or replayable", p.Name, gate.Name, gate.Plugin)
 	}
 	sink, err := f.launcher.sink(ctx, gate.plugin)
 	if err != nil {

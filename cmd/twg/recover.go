@@ -19,7 +19,7 @@ type recoverCmd struct {
 	Sink          string `help:"The secondary sink to rebuild." placeholder:"NAME" required:""`
 	From          *int64 `help:"Only from this position of each stream on." placeholder:"POSITION"`
 	To            *int64 `help:"Only below this position of each stream." placeholder:"POSITION"`
-	RetryRejected bool   `help:"Send also what the sink has refused for good."`
+	RetryRejected bool   `help:"Also resend records that the sink has rejected."`
 	Orphans       bool   `help:"Take over streams that no host has any more, so that all of them can be rebuilt. Only while no host ingests."`
 	JSON          bool   `help:"Print the summary as JSON."`
 }
@@ -93,7 +93,7 @@ func (c *recoverCmd) request() (recoverRequest, error) {
 		r.to = *c.To
 	}
 	if r.from < 0 || r.to > sdk.MaxPosition || r.from >= r.to {
-		return r, usageError("--from %d --to %d: --from must lie below --to, both between 0 and %d", r.from, r.to, sdk.MaxPosition)
+		return r, usageError("--from %d --to %d: --from must be below --to, both between 0 and %d", r.from, r.to, sdk.MaxPosition)
 	}
 	return r, nil
 }
@@ -150,7 +150,7 @@ func (c *recoverCmd) secondary(p *checkedPipeline) (checkedSink, error) {
 		names = append(names, s.Name)
 	}
 	if p.gate().Name == c.Sink {
-		return checkedSink{}, usageError("sink %q gates: nothing is behind it that it could be rebuilt from", c.Sink)
+		return checkedSink{}, usageError("sink %q gates, so there is no other sink to rebuild it from", c.Sink)
 	}
 	return checkedSink{}, usageError("pipeline %q has no secondary sink %q; there are: %s", p.Name, c.Sink, orDash(strings.Join(names, ", ")))
 }

@@ -40,7 +40,7 @@ func (f refusedFilter) query(now time.Time) (q sdk.RefusedQuery, err error) {
 func parseRecordID(text string) (none [16]byte, _ error) {
 	id, err := hex.DecodeString(strings.ReplaceAll(text, "-", ""))
 	if err != nil || len(id) != len(none) || [16]byte(id) == none {
-		return none, usageError("%q is no record id; twg refused list --json has them", text)
+		return none, usageError("%q is not a record id; twg refused list --json has them", text)
 	}
 	return [16]byte(id), nil
 }

@@ -16,7 +16,7 @@ import (
 type refusedListCmd struct {
 	refusedFlags
 	refusedFilter
-	Limit uint `help:"List at most so many records; 0: all. All are counted." default:"50"`
+	Limit uint `help:"List at most this many records; 0: all. All are counted." default:"50"`
 }
 
 // refusedList is what twg refused list --json prints.

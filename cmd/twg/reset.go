@@ -15,7 +15,7 @@ import (
 
 type resetCmd struct {
 	Stream string `help:"Streams whose topic or topic/partition matches; * stands for any text, ? for one character." placeholder:"PATTERN" required:""`
-	Start  string `help:"Where they begin anew: earliest, latest or a position." default:"earliest"`
+	Start  string `help:"Where to start over: earliest, latest or a position." default:"earliest"`
 	Delete bool   `help:"Also delete their old rows from the sink that gates."`
 	interventionFlags
 }

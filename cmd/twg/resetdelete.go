@@ -40,7 +40,7 @@ func (c *resetCmd) oldRows(ctx context.Context, in *intervention, steps []reset.
 // earlierStanding asks the secondaries what they really hold, and then the store.
 func earlierStanding(ctx context.Context, in *intervention, store sdk.RecoveryStore, streams []sdk.Stream) (s *standing, err error) {
 	unanswered := func(sink string, err error) error {
-		return fmt.Errorf("nothing was reset, since secondary sink %q does not say what it holds: %w; see that it answers, or leave --delete out", sink, err)
+		return fmt.Errorf("nothing was reset, since secondary sink %q does not say what it holds: %w; make sure it is reachable, or leave --delete out", sink, err)
 	}
 	if err := in.checkSecondaries(ctx, in.p, store, unanswered); err != nil {
 		return nil, err

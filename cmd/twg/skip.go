@@ -31,7 +31,7 @@ func (c *skipCmd) Run(ctx context.Context, a *app) error {
 	case c.Position == nil || !topicAndPartition.MatchString(c.Stream):
 		return usageError("name the record as the halt does: --stream TOPIC/PARTITION --position POSITION")
 	case *c.Position < 0 || *c.Position >= sdk.MaxPosition:
-		return usageError("--position %d: a position lies between 0 and %d", *c.Position, sdk.MaxPosition-1)
+		return usageError("--position %d: a position must be between 0 and %d", *c.Position, sdk.MaxPosition-1)
 	}
 	return c.intervene(ctx, a, theSource, func(in *intervention) error { return c.skip(ctx, in) })
 }
@@ -50,7 +50,7 @@ func (c *skipCmd) skip(ctx context.Context, in *intervention) error {
 	if err != nil {
 		return in.about(in.p, fmt.Errorf("skip %s: %w", record, err))
 	}
-	in.say("saved %s\nskipped %s; twg run goes on behind it", path, record)
+	in.say("saved %s\nskipped %s; twg run continues after it", path, record)
 	in.say("to send it again: %s", in.cfg.Command("skip", "--resend="+path))
 	return nil
 }

@@ -48,7 +48,7 @@ func (c *statusCmd) pipeline(ctx context.Context, f *storeFile, p *checkedPipeli
 		return out, nil
 	}
 	if !hasStore(p) && len(f.pipelines) > 1 {
-		out.Note = "its sink keeps no store that could be asked"
+		out.Note = "its sink has no store to query"
 		return out, nil
 	}
 	store, err := f.store(ctx, p)

@@ -14,8 +14,8 @@ import (
 
 type topCmd struct {
 	Address string        `help:"Where the host answers, HOST:PORT or unix:PATH (default: as the file says, else 127.0.0.1:9464)." placeholder:"ADDR"`
-	Every   time.Duration `help:"How often to look (default: 1s on a terminal, else 5s)." placeholder:"DURATION"`
-	Once    bool          `help:"Print a line for each pipeline, and end."`
+	Every   time.Duration `help:"How often to refresh (default: 1s on a terminal, else 5s)." placeholder:"DURATION"`
+	Once    bool          `help:"Print a line for each pipeline and exit."`
 	File    string        `arg:"" optional:"" help:"Pipeline file of the host, whose admin block says where and with which token; - reads standard input."`
 }
 
@@ -78,7 +78,7 @@ func (c *topCmd) fromFile(a *app) (address, token string, err error) {
 		return "", "", &exitError{code: exitUsage}
 	}
 	if conf.Admin == nil {
-		return "", "", usageError("%s has no admin block: a host that runs it answers nowhere. Write admin {} at its top, and start the host again", c.File)
+		return "", "", usageError("%s has no admin block: a host that runs it cannot be watched. Write admin {} at its top, and start the host again", c.File)
 	}
 	return admin.Name(conf.Admin.Network, conf.Admin.Address), conf.Admin.Token, nil
 }

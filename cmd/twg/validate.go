@@ -12,7 +12,7 @@ import (
 
 type validateCmd struct {
 	JSON      bool     `help:"Print the result as JSON."`
-	NoSecrets bool     `help:"Do without the variables and files of env() and file() that are not there, as in an image build."`
+	NoSecrets bool     `help:"Tolerate missing env() variables and file() files, as in an image build."`
 	Files     []string `arg:"" name:"file" help:"Pipeline files; - reads standard input."`
 }
 

@@ -98,7 +98,7 @@ func TestRefusedRecordsAreSeenAndRetriedBesideAHost(t *testing.T) {
 	w.sh("twg refused export p.hcl", 0, `"value":{"base64":"G1sySv8="}`, fmt.Sprintf(`"key":null,"value":%q`, order(13, 1)))
 
 	w.write("p.hcl", -5, "")
-	w.sh("twg refused retry --id 00000000-0000-0000-0000-000000000000 p.hcl", 2, "no record id")
+	w.sh("twg refused retry --id 00000000-0000-0000-0000-000000000000 p.hcl", 2, "not a record id")
 	w.sh("twg refused retry --dry-run p.hcl", 0, "would retry 3 records", "2 clean, 1 refused")
 	w.sh("twg refused retry p.hcl", 0, "retried 3 records", "1 clean, 2 refused (decode: 1, sink: 1)")
 	w.sh("twg refused show p.hcl orders/0@1", 1, "not among the refused")

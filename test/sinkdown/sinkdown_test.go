@@ -18,7 +18,7 @@ const million = 1_000_000
 // then, and /ready turns 2 s later at most (docs/operations.md).
 const turnsWithin = (15 + 5 + 2) * time.Second
 
-// outage is 20 s, or what TWG_OUTAGE says: issue 5 wants two minutes.
+// outage is 20 s, or as long as TWG_OUTAGE says.
 func outage(t *testing.T) time.Duration {
 	t.Helper()
 	text := os.Getenv("TWG_OUTAGE")

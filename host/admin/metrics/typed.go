@@ -4,7 +4,7 @@ import "github.com/twg-io/twg/host/admin/view"
 
 var (
 	typedRecords   = newMetric("twg_typed_records_total", counter, "Records that are durable in a typed sink, by outcome: clean, refused or filtered.", "pipeline", "sink", "contract", "outcome")
-	refusedRecords = newMetric("twg_refused_records_total", counter, "The refused ones among them, by reason and by the column or rule at fault.", "pipeline", "sink", "contract", "reason", "rule")
+	refusedRecords = newMetric("twg_refused_records_total", counter, "Refused records kept by a typed sink, by reason and by the column or rule at fault.", "pipeline", "sink", "contract", "reason", "rule")
 )
 
 var contractRows = labelled([]string{"pipeline", "contract"}, []of[*view.Contract]{

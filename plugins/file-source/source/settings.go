@@ -12,24 +12,24 @@ import (
 type Settings struct {
 	Cluster string `twg:"cluster,required" validate:"min=1" doc:"a name for where the files are, like the machine's; it is part of every stream and record id, so it must never change"`
 	Path    string `twg:"path,required" validate:"min=1" doc:"the directory that holds the files, or one file"`
-	Pattern string `twg:"pattern" default:"*" validate:"min=1" doc:"which files below the directory, like *.log or 2026/**/*.csv.gz; * and ? stop at a slash, ** does not"`
-	Topic   string `twg:"topic" doc:"one topic for all files, in place of each one's path: then a file that is renamed stays the stream that it is"`
+	Pattern string `twg:"pattern" default:"*" validate:"min=1" doc:"which files to read under the directory, like *.log or 2026/**/*.csv.gz; * and ? stop at a slash, ** does not"`
+	Topic   string `twg:"topic" doc:"one topic for all files instead of their paths, so that a renamed file remains the same stream"`
 
-	Format    string `twg:"format" default:"text" validate:"oneof=text|ndjson|csv" doc:"text: each line is a record; ndjson: each line that is not blank; csv: records of CSV, which may have line ends in quotes"`
-	Encoding  string `twg:"encoding" default:"utf-8" validate:"oneof=utf-8|utf-16le|utf-16be|windows-1250|windows-1251|windows-1252|iso-8859-1|iso-8859-2|iso-8859-15|bytes" doc:"how files without a byte order mark are written; values become UTF-8. bytes: decode and strip nothing"`
-	Key       string `twg:"key" doc:"where a record's key stands: in ndjson a field's name or a JSON pointer, in csv a column's name, or its number where there is no header"`
-	Delimiter string `twg:"delimiter" default:"," doc:"what stands between the fields of csv: one character of ASCII"`
+	Format    string `twg:"format" default:"text" validate:"oneof=text|ndjson|csv" doc:"text: each line is a record; ndjson: each line that is not blank; csv: CSV records, which may contain quoted line breaks"`
+	Encoding  string `twg:"encoding" default:"utf-8" validate:"oneof=utf-8|utf-16le|utf-16be|windows-1250|windows-1251|windows-1252|iso-8859-1|iso-8859-2|iso-8859-15|bytes" doc:"encoding of files without a byte order mark; values are converted to UTF-8. bytes: leave the content untouched"`
+	Key       string `twg:"key" doc:"where to find a record's key: in ndjson a field's name or a JSON pointer, in csv a column's name, or its number where there is no header"`
+	Delimiter string `twg:"delimiter" default:"," doc:"the csv field separator, one ASCII character"`
 	Header    bool   `twg:"header" default:"true" doc:"the first record of a csv file names its columns"`
-	SkipLines int    `twg:"skip_lines" default:"0" validate:"min=0,max=1000" doc:"lines above the header of a csv file, such as a title, that are no records"`
+	SkipLines int    `twg:"skip_lines" default:"0" validate:"min=0,max=1000" doc:"lines to skip above a csv file's header, such as a title"`
 	CSVAs     string `twg:"csv_as" default:"raw" validate:"oneof=raw|json" doc:"raw: a record's value is its line as it stands, with the file's first line in the header columns; json: an object of strings"`
 
-	Follow       bool          `twg:"follow" default:"true" doc:"go on with lines and files that are added; false: read what is there at the start, once"`
-	PollInterval time.Duration `twg:"poll_interval" default:"1s" validate:"min=10ms,max=1h" doc:"how often to look for what is new; rarer, down to a twentieth, where looking takes more than a tenth of it"`
+	Follow       bool          `twg:"follow" default:"true" doc:"keep reading new lines and files; false: read the existing content once"`
+	PollInterval time.Duration `twg:"poll_interval" default:"1s" validate:"min=10ms,max=1h" doc:"how often to scan for new data; stretched up to 20 times if a scan takes over a tenth of the interval"`
 	LastLine     string        `twg:"last_line" default:"hold" validate:"oneof=hold|deliver" doc:"a last line without a newline, while following. hold: it waits for its newline; deliver: it is a record once the file has not changed for quiet_after"`
-	QuietAfter   time.Duration `twg:"quiet_after" default:"1m" validate:"min=10ms" doc:"how long a file must be unchanged before nobody is taken to write to it any more"`
-	OnBadFile    string        `twg:"on_bad_file" default:"fail" validate:"oneof=fail|skip" doc:"a file that is damaged or must not be read. fail: the pipeline stops; skip: it is left, with an error in the log, until it changes"`
+	QuietAfter   time.Duration `twg:"quiet_after" default:"1m" validate:"min=10ms" doc:"how long a file must be unchanged before it counts as finished"`
+	OnBadFile    string        `twg:"on_bad_file" default:"fail" validate:"oneof=fail|skip" doc:"what to do with a damaged or unreadable file. fail: halt the pipeline; skip: log an error and ignore the file until it changes"`
 
-	MaxFiles int `twg:"max_files" default:"100000" validate:"min=1,max=10000000" doc:"most files that may match; more stop the pipeline"`
+	MaxFiles int `twg:"max_files" default:"100000" validate:"min=1,max=10000000" doc:"the pipeline halts if more files than this match"`
 	Readers  int `twg:"readers" default:"2" validate:"min=1,max=64" doc:"how many files are read at a time"`
 }
 

@@ -14,35 +14,35 @@ import (
 
 // Settings are the plugin's settings in a pipeline file.
 type Settings struct {
-	Brokers  []string `twg:"brokers,required" validate:"min=1" doc:"host:port of one or more brokers; the others are learnt from them"`
+	Brokers  []string `twg:"brokers,required" validate:"min=1" doc:"host:port of one or more brokers; the others are discovered from them"`
 	Topics   []string `twg:"topics" validate:"min=1" doc:"names of the topics to read"`
-	Group    string   `twg:"group" validate:"min=1" doc:"consumer group; it holds the committed positions and shares out the partitions"`
-	Start    string   `twg:"start" default:"earliest" doc:"where a partition begins that nobody has a position for: earliest, latest, or a time like 2026-03-01T08:00:00Z; a partition that is added later always begins at its first record"`
+	Group    string   `twg:"group" validate:"min=1" doc:"consumer group; it holds the committed positions and assigns the partitions"`
+	Start    string   `twg:"start" default:"earliest" doc:"where to begin a partition that has no stored position: earliest, latest, or a time like 2026-03-01T08:00:00Z; a partition that is added later always begins at its first record"`
 	ClientID string   `twg:"client_id" default:"twg" doc:"name under which brokers log and meter this client"`
 
 	TopicPattern string   `twg:"topic_pattern" doc:"instead of topics: a regular expression for whole topic names; new topics that match are picked up"`
-	InstanceID   string   `twg:"instance_id" doc:"static membership: a name of this host in the group that stays over restarts, so that it gets its partitions back at once"`
+	InstanceID   string   `twg:"instance_id" doc:"static membership: a stable name for this host in the group, so that it gets its partitions back right after a restart"`
 	Rack         string   `twg:"rack" doc:"where this host runs; brokers with a rack-aware replica selector then serve it from a replica there"`
 	AdoptOffsets []string `twg:"adopt_offsets" doc:"after a move to another cluster: ids of the old topics whose copied offsets are to be continued, or [\"any\"]"`
 
 	Partitions []string `twg:"partitions" validate:"min=1" doc:"instead of group: the partitions of each topic to read, like [\"0-3\", \"7\"] or [\"all\"]; the sink keeps the positions"`
 
-	GroupProtocol string `twg:"group_protocol" default:"classic" validate:"oneof=classic|consumer" doc:"classic: members share out the partitions, cooperative-sticky; consumer: the brokers do (KIP-848, Kafka 4.0 and later), and their settings replace session_timeout and heartbeat_interval"`
+	GroupProtocol string `twg:"group_protocol" default:"classic" validate:"oneof=classic|consumer" doc:"classic: members assign the partitions, using balancers; consumer: the brokers do (KIP-848, Kafka 4.0 and later), and their settings replace session_timeout and heartbeat_interval"`
 
-	Balancers []string `twg:"balancers" default:"[\"cooperative-sticky\"]" validate:"min=1,oneof=cooperative-sticky|sticky|range|roundrobin" doc:"ways to share out partitions that this member knows, the best first; the group takes one that all its members know. All but cooperative-sticky interrupt every partition at each rebalance"`
+	Balancers []string `twg:"balancers" default:"[\"cooperative-sticky\"]" validate:"min=1,oneof=cooperative-sticky|sticky|range|roundrobin" doc:"assignment strategies in order of preference; the group picks one that all members support. All but cooperative-sticky interrupt every partition at each rebalance"`
 
 	SessionTimeout   time.Duration `twg:"session_timeout" default:"45s" validate:"min=1s" doc:"how long a member may be silent before the group gives its partitions to others"`
-	Heartbeat        time.Duration `twg:"heartbeat_interval" default:"3s" validate:"min=100ms" doc:"how often a member tells the group that it lives; below a third of session_timeout"`
+	Heartbeat        time.Duration `twg:"heartbeat_interval" default:"3s" validate:"min=100ms" doc:"how often a member sends the group a heartbeat; below a third of session_timeout"`
 	RebalanceTimeout time.Duration `twg:"rebalance_timeout" default:"1m" validate:"min=1s" doc:"how long members may take to give up partitions and join again"`
-	RevokeTimeout    time.Duration `twg:"revoke_timeout" default:"30s" validate:"min=100ms" doc:"how long what is in flight may take to become durable and committed when a partition is revoked; below rebalance_timeout"`
-	MetadataMaxAge   time.Duration `twg:"metadata_max_age" default:"30s" validate:"min=100ms" doc:"how long it may take to notice a new partition, a new topic or one that was created anew"`
+	RevokeTimeout    time.Duration `twg:"revoke_timeout" default:"30s" validate:"min=100ms" doc:"how long records in flight may take to become durable and committed when a partition is revoked; below rebalance_timeout"`
+	MetadataMaxAge   time.Duration `twg:"metadata_max_age" default:"30s" validate:"min=100ms" doc:"how long it may take to notice a new partition, a new topic or a recreated one"`
 	StartupTimeout   time.Duration `twg:"startup_timeout" default:"30s" validate:"min=100ms" doc:"how long to try to reach a broker after the start before giving up"`
-	RetryTimeout     time.Duration `twg:"retry_timeout" default:"5m" validate:"min=100ms" doc:"how long a refusal that may pass, such as a missing permission, is retried before the pipeline halts"`
+	RetryTimeout     time.Duration `twg:"retry_timeout" default:"5m" validate:"min=100ms" doc:"how long a possibly temporary refusal, such as a missing permission, is retried before the pipeline halts"`
 
-	FetchMaxBytes     sdk.ByteSize  `twg:"fetch_max_bytes" default:"4MiB" validate:"min=64KiB,max=256MiB" doc:"most bytes (compressed) that one request asks a broker for; less if the host has less credit"`
-	PartitionMaxBytes sdk.ByteSize  `twg:"partition_max_bytes" default:"1MiB" validate:"min=16KiB,max=256MiB" doc:"most bytes (compressed) of one partition in one request; a larger batch comes alone"`
+	FetchMaxBytes     sdk.ByteSize  `twg:"fetch_max_bytes" default:"4MiB" validate:"min=64KiB,max=256MiB" doc:"maximum compressed bytes per fetch request; less if the host has less credit"`
+	PartitionMaxBytes sdk.ByteSize  `twg:"partition_max_bytes" default:"1MiB" validate:"min=16KiB,max=256MiB" doc:"maximum compressed bytes per partition in a request; a larger batch is fetched alone"`
 	FetchMaxWait      time.Duration `twg:"fetch_max_wait" default:"250ms" validate:"min=10ms,max=30s" doc:"how long a broker holds a request when it has nothing new"`
-	MaxBatchBytes     sdk.ByteSize  `twg:"max_batch_bytes" default:"256MiB" validate:"min=1MiB,max=1GiB" doc:"most bytes that one producer batch may expand to; a larger one stops the pipeline"`
+	MaxBatchBytes     sdk.ByteSize  `twg:"max_batch_bytes" default:"256MiB" validate:"min=1MiB,max=1GiB" doc:"maximum uncompressed size of a producer batch; a larger one stops the pipeline"`
 
 	TLS  *login.TLS  `twg:"tls" doc:"encrypt connections to the brokers"`
 	SASL *login.SASL `twg:"sasl" doc:"authenticate with the brokers"`

@@ -17,17 +17,17 @@ type Settings struct {
 	DSN              string        `twg:"dsn,required,sensitive" doc:"where the database is: a URL, or key=value pairs" validate:"min=1"`
 	Table            string        `twg:"table,required" doc:"table that gets the rows, or schema.table; written as it is stored, without quotes" validate:"min=1"`
 	Mode             string        `twg:"mode" doc:"append or upsert: write the typed rows of the pipeline's contracts; table may then have {topic} and {contract}" validate:"oneof=append|upsert"`
-	CreateTable      bool          `twg:"create_table" default:"true" doc:"make the table if it is missing"`
-	StoreSchema      string        `twg:"store_schema" default:"_twg" doc:"schema of the tables for coverage, cursors and epochs; made if it is missing" validate:"min=1,max=63"`
-	Connections      int           `twg:"connections" default:"1" doc:"connections that write at the same time; a stream keeps to one" validate:"min=1,max=64"`
-	MaxTxRows        int           `twg:"max_tx_rows" default:"10000" doc:"batches that wait are joined into one transaction up to this number of rows" validate:"min=1"`
-	MaxTxBytes       sdk.ByteSize  `twg:"max_tx_bytes" default:"8MiB" doc:"and up to this size of their frames" validate:"min=1KiB"`
+	CreateTable      bool          `twg:"create_table" default:"true" doc:"create the table if it is missing"`
+	StoreSchema      string        `twg:"store_schema" default:"_twg" doc:"schema of the tables for coverage, cursors and epochs; created if it is missing" validate:"min=1,max=63"`
+	Connections      int           `twg:"connections" default:"1" doc:"connections that write at the same time; each stream always uses the same one" validate:"min=1,max=64"`
+	MaxTxRows        int           `twg:"max_tx_rows" default:"10000" doc:"queued batches share a transaction up to this many rows" validate:"min=1"`
+	MaxTxBytes       sdk.ByteSize  `twg:"max_tx_bytes" default:"8MiB" doc:"queued batches share a transaction up to this size" validate:"min=1KiB"`
 	Linger           time.Duration `twg:"linger" default:"5ms" doc:"how long a transaction that is not full waits for more" validate:"min=0s,max=10s"`
-	StatementTimeout time.Duration `twg:"statement_timeout" default:"5m" doc:"the server ends a statement that takes longer, and it is tried again; 0s: never" validate:"min=0s"`
-	ConnectTimeout   time.Duration `twg:"connect_timeout" default:"5s" doc:"bounds one attempt to connect" validate:"min=10ms"`
-	MaxBackoff       time.Duration `twg:"max_backoff" default:"2s" doc:"the pauses between attempts to connect or to write grow up to this" validate:"min=50ms"`
+	StatementTimeout time.Duration `twg:"statement_timeout" default:"5m" doc:"the server cancels a statement after this long, and twg retries it; 0s: never" validate:"min=0s"`
+	ConnectTimeout   time.Duration `twg:"connect_timeout" default:"5s" doc:"time limit for one connection attempt" validate:"min=10ms"`
+	MaxBackoff       time.Duration `twg:"max_backoff" default:"2s" doc:"longest pause between attempts to connect or write" validate:"min=50ms"`
 	ConnectPatience  time.Duration `twg:"connect_patience" default:"15s" doc:"after this long without a connection the session fails, and the host opens another one" validate:"min=0s"`
-	RefusalPatience  time.Duration `twg:"refusal_patience" default:"5m" doc:"how long a refused login, a missing privilege or a missing table is tried again before the sink gives up; 0s: without end" validate:"min=0s"`
+	RefusalPatience  time.Duration `twg:"refusal_patience" default:"5m" doc:"how long a refused login, a missing privilege or a missing table is retried before the sink gives up; 0s: forever" validate:"min=0s"`
 
 	DurableWithoutFsync bool `twg:"durable_without_fsync" default:"false" doc:"accept a server with fsync = off, because it makes commits durable in another way, as Neon does"`
 }

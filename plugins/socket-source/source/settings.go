@@ -16,25 +16,25 @@ type Settings struct {
 	Cluster string `twg:"cluster,required" validate:"min=1" doc:"a name for where the records come from; it is part of the stream and of every record id, so it must never change"`
 	Stream  string `twg:"stream,required" validate:"min=1,max=200" doc:"the stream's name, which is its topic; visible characters, no spaces"`
 	Listen  string `twg:"listen,required" validate:"min=1" doc:"where to listen: host:port, or unix: and a path"`
-	Framing string `twg:"framing" default:"lines" validate:"oneof=lines|length" doc:"how records are told apart. lines: a newline ends each; length: four bytes, big-endian, stand before each"`
-	Resume  bool   `twg:"resume" default:"false" doc:"the peer keeps what it has sent and answers RESUME, so that nothing is lost; false: what is on its way in a crash is lost"`
+	Framing string `twg:"framing" default:"lines" validate:"oneof=lines|length" doc:"how records are delimited. lines: by a newline; length: by a four-byte big-endian length prefix"`
+	Resume  bool   `twg:"resume" default:"false" doc:"the peer keeps what it has sent and answers RESUME, so that nothing is lost; false: a crash loses the records in flight"`
 
 	AllowRemote bool   `twg:"allow_remote" default:"false" doc:"listen on an address that other machines can reach"`
 	UnixMode    string `twg:"unix_mode" default:"0600" doc:"permissions of the unix socket, octal"`
 	TLS         *TLS   `twg:"tls" doc:"encrypt TCP connections"`
 
-	MaxConnections   int           `twg:"max_connections" default:"64" validate:"min=1,max=10000" doc:"most peers at a time; more wait to be accepted. With resume one speaks, and this many may be in the handshake"`
-	MaxFrameBytes    sdk.ByteSize  `twg:"max_frame_bytes" default:"1MiB" validate:"min=1,max=240MiB" doc:"largest record; the connection of a peer that sends a larger one is closed"`
-	IdleTimeout      time.Duration `twg:"idle_timeout" default:"0s" validate:"min=0s" doc:"a peer that sends nothing for so long is cut off; 0s: never"`
+	MaxConnections   int           `twg:"max_connections" default:"64" validate:"min=1,max=10000" doc:"maximum number of connected peers; others wait to be accepted. With resume, only one sends, and this many may be in the handshake"`
+	MaxFrameBytes    sdk.ByteSize  `twg:"max_frame_bytes" default:"1MiB" validate:"min=1,max=240MiB" doc:"maximum record size; a peer that exceeds it is disconnected"`
+	IdleTimeout      time.Duration `twg:"idle_timeout" default:"0s" validate:"min=0s" doc:"a peer that sends nothing for this long is disconnected; 0s: never"`
 	HandshakeTimeout time.Duration `twg:"handshake_timeout" default:"10s" validate:"min=10ms" doc:"how long a peer may take for TLS and to answer RESUME"`
-	ListenTimeout    time.Duration `twg:"listen_timeout" default:"10s" validate:"min=0s" doc:"how long to try to get the address at the start"`
+	ListenTimeout    time.Duration `twg:"listen_timeout" default:"10s" validate:"min=0s" doc:"how long to keep trying to bind the address at startup"`
 }
 
 // TLS says how connections are encrypted.
 type TLS struct {
-	Cert     string `twg:"cert,required" doc:"this side's certificate, PEM"`
+	Cert     string `twg:"cert,required" doc:"the server certificate, PEM"`
 	Key      string `twg:"key,required,sensitive" doc:"its key, PEM"`
-	ClientCA string `twg:"client_ca" doc:"authorities whose certificates peers must show, PEM; empty: peers need none"`
+	ClientCA string `twg:"client_ca" doc:"authorities that must have signed peers' certificates, PEM; empty: peers need none"`
 }
 
 // check finds what the schema cannot say.
