@@ -19,7 +19,7 @@ type Pipeline struct {
 	commits     *committer
 	health      *health
 	secondaries *secondaries
-	watchdog    *watchdog
+	watchdog    watchdog
 
 	stopSink chan struct{} // closed to end the sink's session gracefully
 	sinkDone chan struct{} // closed when that session has ended
@@ -32,7 +32,7 @@ func New(cfg Config) *Pipeline {
 	e := newEnv(cfg)
 	p := &Pipeline{
 		env: e, gate: ackgate.New(),
-		in: &inbound{env: e}, health: newHealth(e), secondaries: newSecondaries(e), watchdog: &watchdog{env: e},
+		in: &inbound{env: e}, health: newHealth(e), secondaries: newSecondaries(e), watchdog: watchdog{env: e},
 		stopSink: make(chan struct{}), sinkDone: make(chan struct{}), done: make(chan struct{}),
 	}
 	p.out = newOutbound(e, p.health.budget)
