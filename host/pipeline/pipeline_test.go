@@ -401,7 +401,7 @@ func TestCommitFailuresAreRetried(t *testing.T) {
 	})
 }
 
-// faults.md: a sink that answers for what was never sent, or twice.
+// A sink that answers for what was never sent, or twice.
 func TestSinkBreaksTheProtocol(t *testing.T) {
 	for name, lie := range map[string]func(w *fakeWriter, b *sdk.Batch){
 		"a batch never sent": func(w *fakeWriter, b *sdk.Batch) {

@@ -179,8 +179,8 @@ func (s *sinkSession) close() {
 
 // abort ends the session as a host does that gives it up.
 func (s *sinkSession) abort() {
-	s.set(func() { s.over = true })
 	s.Close(ended())
+	s.set(func() { s.over = true })
 }
 
 // silent fails if anything was reported after the session's end.
