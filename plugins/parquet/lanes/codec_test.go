@@ -17,6 +17,7 @@ import (
 func sample() *entry {
 	e := newEntry(ledger.Change{NextID: 9})
 	e.checkpoint = true
+	copy(e.id[:], "the same each time")
 	e.Deltas = []ledger.Delta{
 		{Key: ledger.Key{Lane: lane, Stream: streamA}, Lost: []coverage.Interval{span(1, 2)}, Held: []coverage.Interval{span(0, 5), span(7, 9)}, SetAside: []coverage.Interval{span(5, 6)},
 			Void: []coverage.Void{{Interval: span(20, 30), Reason: coverage.Seek}}, Floor: 12},
