@@ -25,11 +25,12 @@ fetch() { go run ./test/services/cmd fetch; }
 
 # The fuzz targets' seeds run with the tests. Packages that need a server start it, so
 # each package runs once.
-with_race=(./host/... ./sdk/... ./internal/wire/...)
+# HCL, Arrow and CEL are costly to compile twice: make soak has their users' races.
+mapfile -t with_race < <(go list ./host/... ./sdk/... ./internal/wire/... | grep -vE 'host/(config|contract)|sdk/table')
 # These only compute, or test the tests, and the detector makes them ten times slower.
-computing='^Test(WorldHasTeeth|WorldRepeats|.*Sawtooth|TooDeep|WrongSinksFail|WrongSourcesFail)$|^TestRightPluginsPass$/^sink'
+computing='^Test(WorldHasTeeth|WorldRepeats|.*Sawtooth|WrongSinksFail|WrongSourcesFail)$|^TestRightPluginsPass$/^sink'
 race() { go test -race -short -timeout 20m -skip "$computing" "${with_race[@]}"; }
-computing() { go test -run "$computing" ./host/pipeline ./host/flow ./host/config ./sdk/plugintest; }
+computing() { go test -run "$computing" ./host/pipeline ./host/flow ./sdk/plugintest; }
 others() {
   go test -p 3 -tags services -timeout 20m $(comm -23 <(go list ./... | sort) <(go list "${with_race[@]}" | sort))
 }

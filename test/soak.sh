@@ -3,7 +3,7 @@
 # SEED= chooses other moments; with names of steps it runs only those.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-BESIDE=${BESIDE:-4}
+BESIDE=${BESIDE:-5}
 . test/steps.sh
 only "$@"
 
@@ -19,6 +19,7 @@ kills_upsert() { faults -kills 100 -topology typed -mode upsert -hosts 2; }
 kills_typed_secondaries() { faults -kills 100 -topology raw-first -mode upsert; }
 # Tests with the tag "soak" have names that begin with TestSoak.
 slow_tests() { go test -tags services,soak -timeout 30m -run '^TestSoak' $(git grep -lE '^//go:build .*soak' -- '*.go' | xargs dirname | sort -u | sed 's|^|./|'); }
+race() { go test -race -short ./host/contract ./host/contract/{registry,sample,schemas}; }
 world() { GOGC=400 go test ./host/pipeline -run 'World$' -steps 1000000 -seed "${SEED:-0}" -timeout 60m; }
 mutants() { test/mutants.sh all; }
 
@@ -35,5 +36,6 @@ step slow_tests
 step kills
 step kills_named
 step kills_zerobus
+step race
 finish
 printf '\nAll of it passed, in %s s.\n' "$SECONDS"
