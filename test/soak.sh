@@ -3,7 +3,7 @@
 # SEED= chooses other moments; with names of steps it runs only those.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-BESIDE=${BESIDE:-5}
+BESIDE=${BESIDE:-4}
 . test/steps.sh
 only "$@"
 
@@ -14,9 +14,9 @@ kills_postgres() { faults -kills 100 -broker kafka -sink postgres; }
 kills_zerobus() { faults -kills 100 -sink zerobus; }
 kills_named() { faults -kills 100 -positions store -hosts 2; }
 kills_raw_first() { faults -kills 100 -topology raw-first; }
-kills_append() { faults -kills 100 -topology typed -mode append; }
-kills_upsert() { faults -kills 100 -topology typed -mode upsert -hosts 2; }
-kills_typed_secondaries() { faults -kills 100 -topology raw-first -mode upsert; }
+kills_append() { faults -kills 100 -topology typed -mode append -rate 400; }
+kills_upsert() { faults -kills 100 -topology typed -mode upsert -hosts 2 -rate 400; }
+kills_typed_secondaries() { faults -kills 100 -topology raw-first -mode upsert -rate 300; }
 # Tests with the tag "soak" have names that begin with TestSoak.
 slow_tests() { go test -tags services,soak -timeout 30m -run '^TestSoak' $(git grep -lE '^//go:build .*soak' -- '*.go' | xargs dirname | sort -u | sed 's|^|./|'); }
 race() { go test -race -short ./host/contract ./host/contract/{registry,sample,schemas}; }
@@ -24,18 +24,18 @@ world() { GOGC=400 go test ./host/pipeline -run 'World$' -steps 1000000 -seed "$
 mutants() { test/mutants.sh all; }
 
 test/setup.sh
+step kills_typed_secondaries
 step kills_postgres
+step mutants
 step kills_two_hosts
 step kills_raw_first
-step kills_typed_secondaries
-step mutants
-step world
 step kills_upsert
 step kills_append
-step slow_tests
+step kills_zerobus
 step kills
 step kills_named
-step kills_zerobus
+step world
+step slow_tests
 step race
 finish
 printf '\nAll of it passed, in %s s.\n' "$SECONDS"
