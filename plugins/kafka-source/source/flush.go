@@ -88,26 +88,15 @@ func (s *sender) removeEnded() error {
 	cursors := slices.DeleteFunc(slices.Clone(s.cursors), func(c sdk.Cursor) bool { return keep[c.Stream] == nil })
 	s.reset()
 	s.spans, s.runs, s.cursors = append(s.spans, spans...), append(s.runs, runs...), append(s.cursors, cursors...)
+	var kept frame.Record // not s.rec, which may be waiting for this frame to go
 	for i := range view.NumRecords() {
 		if r := keep[view.Stream(view.StreamIndex(i))]; r != nil {
-			s.copyRow(&view, i, r.stream)
+			view.Record(i, &kept)
+			s.builder.Append(s.builder.Stream(r.stream), &kept)
 		}
 	}
 	s.bytes = len(buf)
 	return nil
-}
-
-func (s *sender) copyRow(v *frame.View, i int, id sdk.Stream) {
-	s.headers = s.headers[:0]
-	from, to := v.Headers(i)
-	for h := from; h < to; h++ {
-		s.headers = append(s.headers, frame.Header{Name: s.names.of([]byte(v.HeaderName(h))), Value: v.HeaderValue(h)})
-	}
-	s.rec = frame.Record{
-		Position: v.Position(i), TimestampMS: v.TimestampMS(i), TimestampKind: v.TimestampKind(i),
-		Key: v.Key(i), Value: v.Value(i), Headers: s.headers,
-	}
-	s.builder.Append(s.builder.Stream(id), &s.rec)
 }
 
 // buffers keeps frames' memory for the next frames. Batches give it back from
