@@ -32,6 +32,7 @@ func (a *assignments) fenced(run uint64, epoch sdk.Epoch, reason string) {
 		return
 	}
 	a.log.Warn("fenced; proving ownership before the stream is acquired again", "stream", st.key.String(), "reason", reason)
+	st.forgetCut()
 	a.restart(st, true)
 }
 

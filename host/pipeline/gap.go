@@ -57,3 +57,11 @@ func (a *assignments) resumeAfterGaps() {
 		return true
 	})
 }
+
+// forgetCut is for a run that ends while the sink lacks some of it. Its successor would
+// begin at the cut and skip that. The source reports the cut again if it still matters.
+func (st *stream) forgetCut() {
+	if st.gap != nil && st.gap.Cause != sdk.GapBegunAnew && st.successor != (sdk.Stream{}) {
+		st.gap, st.successor = nil, sdk.Stream{}
+	}
+}

@@ -157,3 +157,10 @@ func TestCutWithoutAStore(t *testing.T) {
 		l.wantCommitted(53, "i0~1")
 	})
 }
+
+// In this schedule a cut is reported, and then the records before it are fenced.
+func TestAFenceBehindACutSkipsNothing(t *testing.T) {
+	if o := simulate(t, simPlan{seed: 1798179511110688288, kind: cutLogs}); len(o.broken) > 0 {
+		t.Error(o.broken)
+	}
+}

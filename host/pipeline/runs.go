@@ -95,5 +95,6 @@ func (a *assignments) pauseForSchema(o *sdk.Outcome) {
 		return
 	}
 	st.startErr = fetch
+	st.forgetCut()
 	a.restartAfter(st, true, fetch.Done()) // the source may lose the stream meanwhile
 }

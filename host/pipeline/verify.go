@@ -41,6 +41,7 @@ func (a *assignments) restartUncovered(runs []acknowledged, sets map[sdk.Stream]
 	for _, r := range runs {
 		if st := a.byRun[r.run]; st != nil && !coversAll(sets[r.stream], r.held) {
 			a.log.Error("the sink no longer holds what it has acknowledged", "stream", r.stream.String())
+			st.forgetCut()
 			a.restart(st, true)
 		}
 	}
