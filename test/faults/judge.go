@@ -64,6 +64,7 @@ func (r *run) judge(ctx context.Context, stalled error) (*verdict, error) {
 	v := &verdict{rows: verify.NewRows(id, records), records: len(records)}
 	r.checkProducer(records)
 	r.checkRaces()
+	r.checkProtocol()
 	if r.db != nil {
 		ends, err := readback.Ends(ctx, r.broker.addr(), topicName)
 		if err == nil {
@@ -186,6 +187,13 @@ func (r *run) checkRaces() {
 	}
 	if log, err := os.ReadFile(filepath.Join(r.dir, "host.log")); err == nil && bytes.Contains(log, []byte("DATA RACE")) {
 		r.problem("race", "a plugin has a data race; see host.log")
+	}
+}
+
+// checkProtocol looks for what the host has caught and survived.
+func (r *run) checkProtocol() {
+	if log, err := os.ReadFile(r.hosts.log.Name()); err == nil && bytes.Contains(log, []byte("broke the protocol")) {
+		r.problem("protocol", "a plugin broke it; see host.log")
 	}
 }
 

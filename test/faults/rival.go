@@ -41,9 +41,13 @@ func (k *killer) owns(ctx context.Context) error {
 	if !k.named {
 		return nil
 	}
+	k.orphans.Wait() // the sink of a killed host may still commit what it has
 	past, err := k.watch.lastWritten(ctx)
 	if err != nil {
 		return err
+	}
+	for p, at := range k.watch.frontier() { // an idle partition is past its last record already
+		past[p] = max(past[p], at)
 	}
 	return k.progress(ctx, past, "the kill before")
 }
