@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/twg-io/twg/sdk"
+	"github.com/twg-io/twg/sdk/coverage"
 )
 
 // shaky is a store of which so many calls fail at first.
@@ -46,4 +47,22 @@ func TestAllGoesOnAfterAFailure(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A host died after it had delivered all of a window, and before it said so.
+func TestAllFinishesAWindowThatLacksNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		store := newTable(1, 100)
+		w, sink := newWorker(t, store, func(*sdk.Span) sdk.OutcomeKind { return sdk.Durable })
+		if err := w.plan(t.Context(), nil, Options{WindowRows: 100}); err != nil {
+			t.Fatal(err)
+		}
+		if got, err := store.ClaimWindow(t.Context(), sdk.WindowClaim{Lane: copyLane, Holder: "dead", TTL: w.cfg.LeaseTTL}); got == nil {
+			t.Fatal("no window was claimed:", err)
+		}
+		store.hold(copyLane, store.streams[0], coverage.Interval{Next: 100})
+		if _, err := w.All(t.Context()); err != nil || len(store.windows()) > 0 || len(sink.sent) > 0 {
+			t.Errorf("error %v, windows %v, %d rows sent again", err, store.windows(), len(sink.sent))
+		}
+	})
 }

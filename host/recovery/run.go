@@ -57,7 +57,7 @@ func (r *Worker) All(ctx context.Context) (windows int, err error) {
 		if n > 0 {
 			fails = 0
 		}
-		b := r.Backlog()
+		b, overdue := r.Backlog(), time.Since(began) > 3*r.cfg.LeaseTTL
 		switch {
 		case err != nil && fails < 2 && ctx.Err() == nil && !r.stopping() && sdk.KindOf(err) == sdk.KindRetryable:
 			fails++
@@ -70,9 +70,9 @@ func (r *Worker) All(ctx context.Context) (windows int, err error) {
 			return windows, err
 		case n > 0:
 			began = time.Now()
-		case b.Positions == 0:
+		case b.Positions == 0 && (b.Windows == 0 || overdue):
 			return windows, nil
-		case time.Since(began) > 3*r.cfg.LeaseTTL:
+		case overdue:
 			return windows, fmt.Errorf("%d positions of lane %s are still missing", b.Positions, r.cfg.Lane)
 		}
 		if n == 0 && !sinksession.PauseOrStop(ctx, r.cfg.Stop, min(r.cfg.Interval, r.cfg.LeaseTTL/3)) {
