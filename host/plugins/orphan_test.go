@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twg-io/twg/internal/wire"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -87,6 +88,28 @@ func TestPluginsDoNotOutliveAKilledHost(t *testing.T) {
 	}
 	if left, _ := filepath.Glob(filepath.Join(temp, "*")); len(left) > 0 {
 		t.Errorf("they have left %v", left)
+	}
+}
+
+// A plugin whose host died before the plugin's first instruction never sees its
+// parent change. Neither does one that a script has started.
+func TestAPluginEndsWhoseHostDiedAtItsLaunch(t *testing.T) {
+	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	defer cancel()
+	plugin := exec.CommandContext(ctx, install(t, t.TempDir(), "sink").Path)
+	sockets, err := os.MkdirTemp("", "twg")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer os.RemoveAll(sockets)
+	plugin.Env = []string{wire.CookieKey + "=" + wire.CookieValue, "PLUGIN_UNIX_SOCKET_DIR=" + sockets}
+	log, err := plugin.StderrPipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	log.Close()
+	if err := plugin.Run(); plugin.ProcessState.ExitCode() != 1 {
+		t.Errorf("the plugin ended with %v, want exit code 1", err)
 	}
 }
 

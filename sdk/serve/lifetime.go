@@ -7,13 +7,13 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sys/unix"
 	"google.golang.org/grpc/stats"
 
 	"github.com/twg-io/twg/sdk"
 )
 
-// How long a process waits before it takes its host for gone. It inherits no
-// pipe that would tell it, so its connections must.
+// How long a process waits before it takes its host for gone.
 const (
 	neverConnected = 60 * time.Second
 	disconnected   = 2 * time.Second
@@ -48,7 +48,15 @@ type lifetime struct {
 var _ stats.Handler = (*lifetime)(nil)
 
 func newLifetime(gone func(reason string)) *lifetime {
-	return startLifetime(gone, func() bool { return os.Getppid() != parent })
+	return startLifetime(gone, func() bool { return os.Getppid() != parent || logUnread() })
+}
+
+// logUnread reports whether the pipe of standard error has lost its reader. That
+// reveals a host that died even before this process could note its parent.
+func logUnread() bool {
+	log := []unix.PollFd{{Fd: int32(unix.Stderr), Events: unix.POLLOUT}}
+	_, err := unix.Poll(log, 0)
+	return err == nil && log[0].Revents&(unix.POLLERR|unix.POLLHUP) != 0
 }
 
 func startLifetime(gone func(reason string), orphan func() bool) *lifetime {
