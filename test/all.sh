@@ -51,7 +51,9 @@ kills_postgres() { faults -kills 5 -broker kafka -sink postgres -sleepers 4; }
 kills_raw_first() { faults -kills 10 -topology raw-first; }
 kills_typed() { faults -kills 6 -topology typed -mode upsert -sleepers 0; }
 
-world() { GOGC=400 go test ./host/pipeline -run 'World$' -steps 100000 -timeout 30m; }
+# The host's code chooses the schedules, so that a second run meets what the first did.
+world_seed() { cat host/*/*.go | cksum | cut -d' ' -f1; }
+world() { GOGC=400 go test ./host/pipeline -run 'World$' -steps 100000 -seed "${SEED:-$(world_seed)}" -timeout 30m; }
 mutants() { test/mutants.sh; }
 
 test/setup.sh
