@@ -66,6 +66,9 @@ func Successor(s sdk.Stream) sdk.Stream {
 	return s
 }
 
+// Succeeds reports whether s names a log after more cuts than its earlier name did.
+func Succeeds(s, earlier sdk.Stream) bool { return cuts(s) > cuts(earlier) }
+
 // Predecessors are the names under which s was read before each cut of its log,
 // the newest first.
 func Predecessors(s sdk.Stream) (out []sdk.Stream) {

@@ -164,3 +164,10 @@ func TestAFenceBehindACutSkipsNothing(t *testing.T) {
 		t.Error(o.broken)
 	}
 }
+
+// In this schedule a host's start stalls while another host passes a cut.
+func TestACommitBeforeACutIsNoLeadAfterIt(t *testing.T) {
+	if o := simulate(t, simPlan{seed: 1798183339458729932, kind: cutLogs}); len(o.broken) > 0 {
+		t.Error(o.broken)
+	}
+}

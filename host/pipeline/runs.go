@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/twg-io/twg/host/ackgate"
+	"github.com/twg-io/twg/host/offsetstore"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
 )
@@ -28,7 +29,7 @@ func (a *assignments) beginRun(st *stream, name sdk.Stream, position int64, epoc
 	if err != nil {
 		return c, err
 	}
-	if st.successor == name { // the committed position belongs to its predecessor
+	if offsetstore.Succeeds(name, st.key) { // the committed position belongs to its predecessor
 		st.hasBase = false
 	}
 	a.rekey(st, name)

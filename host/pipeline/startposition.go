@@ -50,7 +50,11 @@ func (s *starter) decideOne(i int) offsetstore.Decision {
 	if s.successors[i] != (sdk.Stream{}) {
 		return offsetstore.AtCut(s.assigned[i], *s.gaps[i], s.covered[i])
 	}
-	return offsetstore.Decide(s.assigned[i], s.names[i].Stream, s.ownCommits[i], s.covered[i])
+	own := s.ownCommits[i]
+	if offsetstore.Succeeds(s.names[i].Stream, s.keys[i]) { // another host has passed a cut meanwhile
+		own = sdk.NoPosition
+	}
+	return offsetstore.Decide(s.assigned[i], s.names[i].Stream, own, s.covered[i])
 }
 
 // recordSkipped makes the skipped positions durable before Start. Otherwise a crash
