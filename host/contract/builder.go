@@ -38,6 +38,9 @@ type builder struct {
 	placeholder *placeholder
 	scratch     value.Tree
 	evaluator   *expr.Evaluator
+	direct      expr.Row
+	// broken has the verdict of each rule for when it is false.
+	broken []*verdict
 }
 
 // cell is a column of the row in the making.
@@ -53,7 +56,7 @@ type cell struct {
 func newBuilder(c *Contract, mode Mode, r *reader) *builder {
 	b := &builder{Contract: c, upsert: mode == Upsert && c.key != nil, reader: r, root: newSlot("", ""), schema: table.Schema(c.table)}
 	b.dialect.Decimals = c.spec.Decimals
-	b.evaluator = expr.NewEvaluator(b.variable)
+	b.evaluator, b.direct.Column, b.broken = expr.NewEvaluator(b.variable), b.column, brokenRules(c.spec.Rules)
 	if c.debezium() {
 		b.placeholder = newPlaceholder(c.spec.Placeholder)
 	}

@@ -109,7 +109,7 @@ func (cv *Converter) note(i int, v *verdict) {
 		cv.await(v.err)
 	default:
 		cv.refused = append(cv.refused, sdk.Refusal{
-			Row: cv.record.row, Contract: b.spec.Name, Reason: v.reason, Rule: v.rule, Detail: printable(v.err.Error()),
+			Row: cv.record.row, Contract: b.spec.Name, Reason: v.reason, Rule: v.rule, Detail: v.detail(),
 		})
 	}
 	cv.fates = append(cv.fates, Fate{int32(i), outcome})

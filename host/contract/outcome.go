@@ -73,6 +73,15 @@ type verdict struct {
 	reason sdk.RefusalReason
 	rule   string
 	err    error
+	text   string
+}
+
+// detail is spelled once, as many records may share a verdict.
+func (v *verdict) detail() string {
+	if v.text == "" {
+		v.text = printable(v.err.Error())
+	}
+	return v.text
 }
 
 var filtered = &verdict{}
@@ -81,7 +90,7 @@ func refuse(reason sdk.RefusalReason, rule string, err error) *verdict {
 	if errors.Is(err, value.ErrTooLarge) || errors.Is(err, column.ErrTooLarge) {
 		reason = sdk.RefusedAsOversize
 	}
-	return &verdict{reason, rule, err}
+	return &verdict{reason: reason, rule: rule, err: err}
 }
 
 func (v *verdict) pending() bool { return v != nil && errors.Is(v.err, value.ErrPending) }
@@ -90,6 +99,7 @@ func (v *verdict) pending() bool { return v != nil && errors.Is(v.err, value.Err
 func printable(s string) string {
 	const limit = 400
 	var b strings.Builder
+	b.Grow(min(len(s), limit))
 	for _, r := range s {
 		switch {
 		case b.Len() >= limit:

@@ -4,7 +4,9 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/twg-io/twg/host/contract/column"
 	"github.com/twg-io/twg/host/contract/expr"
+	"github.com/twg-io/twg/host/contract/spec"
 	"github.com/twg-io/twg/host/contract/value"
 	"github.com/twg-io/twg/sdk"
 )
@@ -61,7 +63,7 @@ func (b *builder) judge(row value.Value) *verdict {
 }
 
 func (b *builder) applyFilter() *verdict {
-	switch keep, err := b.evaluator.Test(b.filter); {
+	switch keep, err := b.test(b.filter); {
 	case errors.Is(err, expr.ErrUnknown):
 		return refuse(sdk.RefusedByContract, "filter", errNeedsUnchanged)
 	case err != nil:
@@ -86,16 +88,37 @@ func (b *builder) applyChecks() *verdict {
 // applyRules passes over a rule that only an unchanged column could decide.
 func (b *builder) applyRules() *verdict {
 	for i, p := range b.rules {
-		holds, err := b.evaluator.Test(p)
+		holds, err := b.test(p)
 		if holds || errors.Is(err, expr.ErrUnknown) {
 			continue
 		}
 		if err == nil {
-			err = fmt.Errorf("%s is false", b.spec.Rules[i].Expr)
+			return b.broken[i]
 		}
 		return refuse(sdk.RefusedByCheck, b.spec.Rules[i].Name, err)
 	}
 	return nil
+}
+
+func brokenRules(rules []spec.Rule) (verdicts []*verdict) {
+	for _, r := range rules {
+		verdicts = append(verdicts, refuse(sdk.RefusedByCheck, r.Name, fmt.Errorf("%s is false", r.Expr)))
+	}
+	return verdicts
+}
+
+func (b *builder) test(p *expr.Program) (bool, error) {
+	if holds, decided := b.direct.Test(p, b.rows); decided {
+		return holds, nil
+	}
+	return b.evaluator.Test(p)
+}
+
+func (b *builder) column(i int) *column.Buffer {
+	if b.cells[i].err != nil {
+		return nil
+	}
+	return b.cells[i].buffer
 }
 
 func (b *builder) variable(i int) expr.Val {

@@ -95,7 +95,8 @@ func plan(env *cel.Env, ast *cel.Ast, variables []sdk.Column) (*Program, *Error)
 	if err != nil {
 		return nil, wholeError("%v", err)
 	}
-	return &Program{program: program, inputs: inputs(ast, variables)}, nil
+	t := translator{ast.NativeRep(), variables, inputs(ast, variables)}
+	return &Program{program: program, inputs: t.inputs, direct: t.condition(t.tree.Expr())}, nil
 }
 
 func inputs(ast *cel.Ast, variables []sdk.Column) map[string]int {

@@ -21,6 +21,7 @@ type Val = ref.Val
 type Program struct {
 	program cel.Program
 	inputs  map[string]int
+	direct  term[bool]
 }
 
 // Inputs are the numbers of the variables that p names.

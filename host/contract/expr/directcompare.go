@@ -1,0 +1,108 @@
+package expr
+
+import (
+	"bytes"
+	"cmp"
+	"math"
+	"regexp"
+	"time"
+
+	"cel.dev/cel-go/common/ast"
+	"cel.dev/cel-go/common/operators"
+	"cel.dev/cel-go/common/types"
+
+	"github.com/twg-io/twg/host/contract/column"
+	"github.com/twg-io/twg/sdk"
+)
+
+var signTests = map[string]func(int) bool{
+	operators.Less: func(s int) bool { return s < 0 }, operators.LessEquals: func(s int) bool { return s <= 0 },
+	operators.Greater: func(s int) bool { return s > 0 }, operators.GreaterEquals: func(s int) bool { return s >= 0 },
+}
+
+var textTests = map[string]func(a, b []byte) bool{"contains": bytes.Contains, "startsWith": bytes.HasPrefix, "endsWith": bytes.HasSuffix}
+
+func (t translator) equal(a, b ast.Expr) term[bool] {
+	switch {
+	case b.AsIdent() == anyNull:
+		return t.isNull(a)
+	case a.AsIdent() == anyNull:
+		return t.isNull(b)
+	case t.has(a, types.BoolType):
+		return binary(t.condition(a), t.condition(b), func(x, y bool) bool { return x == y })
+	}
+	return unary(t.order(a, b), func(sign int) bool { return sign == 0 })
+}
+
+func (t translator) has(e ast.Expr, want *types.Type) bool {
+	return t.tree.GetType(e.ID()).IsExactType(want)
+}
+
+// isNull leaves out json columns, which have a null of their own.
+func (t translator) isNull(e ast.Expr) term[bool] {
+	i, ok := t.inputs[e.AsIdent()]
+	if !ok || e.Kind() != ast.IdentKind || t.variables[i].Type.Kind == sdk.TypeJSON {
+		return nil
+	}
+	return func(r *Row) bool {
+		b := r.Column(i)
+		r.require(b != nil)
+		return b != nil && b.IsNull(r.index)
+	}
+}
+
+// member leaves long lists to CEL, which makes a set of them.
+func (t translator) member(e, list ast.Expr) term[bool] {
+	const longest = 16
+	elements := list.AsList().Elements()
+	if len(elements) == 0 || len(elements) > longest || t.has(e, decimalType) {
+		return nil
+	}
+	found := constant(false)
+	for _, element := range elements {
+		if element.Kind() != ast.LiteralKind || !t.has(element, t.tree.GetType(e.ID())) {
+			return nil
+		}
+		found = shortCircuit(true, found, t.equal(e, element))
+	}
+	return found
+}
+
+// order is the sign of a - b.
+func (t translator) order(a, b ast.Expr) term[int] {
+	switch {
+	case t.has(a, types.StringType):
+		return binary(t.text(a), t.text(b), bytes.Compare)
+	case t.has(a, types.TimestampType):
+		return binary(t.instant(a), t.instant(b), time.Time.Compare)
+	case t.has(a, decimalType), t.has(b, decimalType), t.has(a, types.IntType) && t.has(b, types.IntType):
+		x, y := align(t.exact(a), t.exact(b))
+		return binary(x.digits, y.digits, cmp.Compare[int64])
+	}
+	return partial(t.float(a), t.float(b), func(x, y float64) (int, bool) { return cmp.Compare(x, y), !math.IsNaN(x) && !math.IsNaN(y) })
+}
+
+func (t translator) text(e ast.Expr) term[[]byte] {
+	if v, ok := e.AsLiteral().(types.String); ok {
+		return constant([]byte(v))
+	}
+	return read(t, e, (*column.Buffer).Raw, sdk.TypeString)
+}
+
+func (t translator) matches(e, pattern ast.Expr) term[bool] {
+	text, ok := pattern.AsLiteral().(types.String)
+	re, err := regexp.Compile(string(text))
+	if !ok || err != nil {
+		return nil
+	}
+	return unary(t.text(e), re.Match)
+}
+
+func (t translator) instant(e ast.Expr) term[time.Time] {
+	if name, args := call(e); name == "timestamp" && args[0].Kind() == ast.LiteralKind {
+		if v, ok := args[0].AsLiteral().ConvertToType(types.TimestampType).(types.Timestamp); ok {
+			return constant(v.Time)
+		}
+	}
+	return read(t, e, (*column.Buffer).UTC, sdk.TypeDate, sdk.TypeTimestamp)
+}
