@@ -74,6 +74,10 @@ func orderSet() (*contract.Set, error) {
 	if err != nil {
 		return nil, err
 	}
+	return compileSet(s)
+}
+
+func compileSet(s spec.Contract) (*contract.Set, error) {
 	c, problems := contract.Compile(s, contract.Options{})
 	if err := problems.Err(); err != nil {
 		return nil, err

@@ -48,6 +48,7 @@ var allCases = []benchCase{
 	{flowRow, "plain", "none", parquetSink, flowRow},
 	{flowRow + "-postgres", "plain", "none", postgresSink, flowRow},
 	{decodeRow, ordersTopic, "none", "", decodeRow},
+	{rulesRow, ordersTopic, "none", "", rulesRow},
 	{appendRow + "-postgres", ordersTopic, "none", postgresSink, appendRow},
 	{upsertRow, ordersTopic, "none", postgresSink, upsertRow},
 	{appendRow + "-parquet", ordersTopic, "none", parquetSink, appendRow},

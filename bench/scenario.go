@@ -88,6 +88,8 @@ func (h *harness) measureScenario(ctx context.Context, c benchCase) (scenario, e
 		run, conclude = h.zerobusPair, concludeZerobus
 	case decodeRow:
 		run, conclude = h.decodePair, concludeDecode
+	case rulesRow:
+		run, conclude = h.rulesPair, concludeRules
 	case appendRow:
 		run, conclude = h.appendPair, concludeTyped(ofRaw)
 	case upsertRow:
