@@ -99,7 +99,11 @@ func (h *harness) compile(ctx context.Context) error {
 		}
 		return o.tree().compile(ctx, o.profile, twgPrograms...)
 	}
-	if err := o.tree().compile(ctx, o.profile, append([]program{yardstickProgram, zerobusProgram}, twgPrograms...)...); err != nil {
+	wanted := append([]program{yardstickProgram}, twgPrograms...)
+	if o.has(zerobusRow) {
+		wanted = append(wanted, zerobusProgram)
+	}
+	if err := o.tree().compile(ctx, o.profile, wanted...); err != nil {
 		return err
 	}
 	if !o.has(flowRow) {

@@ -75,6 +75,27 @@ func (c comparison) write(out io.Writer) {
 	}
 	w.Flush()
 	fmt.Fprintln(out, "  "+c.verdict())
+	c.writeHostRatio(out)
+}
+
+// The host is to take at most maxHostRatio of the CPU that it took at hostBaseline.
+const (
+	hostBaseline = "13e048d"
+	maxHostRatio = 0.65
+)
+
+func (c comparison) writeHostRatio(out io.Writer) {
+	for _, d := range c.Differences {
+		if d.What != hostFigure || d.Base == 0 {
+			continue
+		}
+		ratio := 1 + d.Change.Percent/100
+		fmt.Fprintf(out, "  The host takes %.2f of the base's CPU", ratio)
+		if strings.HasPrefix(c.Base, hostBaseline) {
+			fmt.Fprintf(out, " (expected: <= %.2f) %s", maxHostRatio, verdict(ratio <= maxHostRatio))
+		}
+		fmt.Fprintln(out)
+	}
 }
 
 // verdict says in words which differences are more than noise.

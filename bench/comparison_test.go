@@ -50,3 +50,24 @@ func TestComparisonSaysWhatIsBeyondTheNoise(t *testing.T) {
 		}
 	}
 }
+
+func TestHostRatioIsJudgedAgainstItsBaselineOnly(t *testing.T) {
+	for _, c := range []struct {
+		base string
+		cpu  float64
+		says string
+	}{
+		{hostBaseline, 1.2, "0.60 of the base's CPU (expected: <= 0.65) PASS\n"},
+		{hostBaseline, 1.4, "0.70 of the base's CPU (expected: <= 0.65) short\n"},
+		{"abcdef0", 1.4, "0.70 of the base's CPU\n"},
+	} {
+		base := sampleOf(100, 2)
+		x := comparison{versions: versions{Base: c.base}, Rounds: []round{{base, sampleOf(100, c.cpu), base, base}}}
+		x.conclude()
+		var out bytes.Buffer
+		x.write(&out)
+		if !strings.HasSuffix(out.String(), c.says) {
+			t.Errorf("want %q in\n%s", c.says, out.String())
+		}
+	}
+}

@@ -68,12 +68,9 @@ func (d *database) fresh(ctx context.Context, name string) (*database, error) {
 	return &database{d.server, name, conn}, nil
 }
 
-// rawTable is a table of the database, written through so many connections.
-// The yardstick has one.
-type rawTable struct {
-	database    *database
-	connections int
-}
+// rawTable is a table of the database. twg writes it with its defaults, the
+// yardstick through one connection.
+type rawTable struct{ database *database }
 
 // prepare drops what the last run has left and lets the server write out
 // everything that it still has in memory.
@@ -93,15 +90,14 @@ func (r rawTable) prepare(ctx context.Context, _ task) error {
 const postgresText = `  sink "postgres" "raw" {
     durable = true
     config {
-      dsn         = %q
-      table       = %q
-      connections = %d
+      dsn   = %q
+      table = %q
     }
   }
 `
 
 func (r rawTable) sink(task) string {
-	return fmt.Sprintf(postgresText, r.database.dsn(), tableName, r.connections)
+	return fmt.Sprintf(postgresText, r.database.dsn(), tableName)
 }
 
 func (r rawTable) yardstickArgs(task) []string {

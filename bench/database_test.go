@@ -15,7 +15,7 @@ func TestReadTableFindsWhatIsWrong(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(d.close)
-	place := rawTable{d, 1}
+	place := rawTable{d}
 	topics := task{topics: []string{"t"}, options: options{Records: 8}}
 	const rows = `insert into bench select gen_random_uuid(), 't', p, o from generate_series(0, 3) p, generate_series(0, 1) o`
 	for _, c := range []struct{ name, change, wrong string }{

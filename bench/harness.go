@@ -87,9 +87,9 @@ func (h *harness) startBroker(ctx context.Context) error {
 }
 
 // place is where a case's records go to.
-func (h *harness) place(c benchCase, connections int) place {
+func (h *harness) place(c benchCase) place {
 	if c.sink == postgresSink {
-		return rawTable{h.database, connections}
+		return rawTable{h.database}
 	}
 	return parquetFiles{}
 }

@@ -35,7 +35,7 @@ func (l live) total() float64 {
 func (h *harness) fresh(ctx context.Context, c benchCase) (task, error) {
 	h.runs++
 	t := task{
-		address: h.address, topics: []string{c.topic}, place: rawTable{h.database, 1}, options: h.options,
+		address: h.address, topics: []string{c.topic}, place: rawTable{h.database}, options: h.options,
 		group: fmt.Sprintf("%s-%d", c.name, h.runs),
 	}
 	var err error

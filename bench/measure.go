@@ -21,21 +21,15 @@ func (h *harness) measure(ctx context.Context, bc benchCase) (row, error) {
 	return makeRow(bc.name, h.options.Records, pairs), nil
 }
 
-// measurePair runs each once and, into a database, twg once more with two
-// connections.
+// measurePair runs each once.
 func (h *harness) measurePair(ctx context.Context, bc benchCase) (pair, error) {
 	var p pair
 	var err error
-	if p.twg, err = h.runOnce(ctx, twg, h.place(bc, 1), bc.topic); err != nil {
+	if p.twg, err = h.runOnce(ctx, twg, h.place(bc), bc.topic); err != nil {
 		return p, err
 	}
-	if p.yardstick, err = h.runOnce(ctx, yardstick, h.place(bc, 1), bc.topic); err != nil {
+	if p.yardstick, err = h.runOnce(ctx, yardstick, h.place(bc), bc.topic); err != nil {
 		return p, err
-	}
-	if bc.sink == postgresSink {
-		if p.two, err = h.runOnce(ctx, twg, h.place(bc, 2), bc.topic); err != nil {
-			return p, err
-		}
 	}
 	return p, p.check()
 }
@@ -50,7 +44,7 @@ func (h *harness) measureMemory(ctx context.Context) (memory, error) {
 			topics = append(topics, c.topic)
 		}
 	}
-	o, err := h.runOnce(ctx, twg, h.place(cases[0], 1), topics...)
+	o, err := h.runOnce(ctx, twg, h.place(cases[0]), topics...)
 	if err != nil {
 		return memory{}, err
 	}

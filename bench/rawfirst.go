@@ -19,7 +19,7 @@ const (
 // rawFirstPair runs the yardstick, which writes the table only, then twg with
 // one healthy secondary and with two.
 func (h *harness) rawFirstPair(ctx context.Context, c benchCase, swap bool) (sample, error) {
-	y, err := h.runOnce(ctx, yardstick, rawTable{h.database, 1}, c.topic)
+	y, err := h.runOnce(ctx, yardstick, rawTable{h.database}, c.topic)
 	if err != nil {
 		return nil, err
 	}
@@ -137,7 +137,7 @@ func (h *harness) checkLakes(ctx context.Context, t task, lakes ...string) error
 			return fmt.Errorf("wrong result: %s differs from the table: %x %s, %x %s", name, o.ids, o.content, raw.ids, raw.content)
 		}
 	}
-	if err := (rawTable{h.database, 1}).checkCoverage(ctx, t.records()); err != nil {
+	if err := (rawTable{h.database}).checkCoverage(ctx, t.records()); err != nil {
 		return err
 	}
 	return checkCommitted(ctx, t)

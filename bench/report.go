@@ -6,20 +6,23 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 	"text/tabwriter"
 )
 
-// What is expected of a row.
-const (
-	minRatio   = 0.75
-	maxHostCPU = 1.6
-)
+// minRatio is the share of the yardstick's rate that is expected of each row.
+var minRatio = map[string]float64{
+	"kafka-parquet": 1.0, "kafka-parquet-zstd": 1.1,
+	"kafka-postgres": 1.1, "kafka-postgres-zstd": 1.3,
+}
+
+const maxHostCPU = 1.6
 
 // doubt says why the row cannot be judged; empty: it can. A yardstick that itself
 // takes long, without the database, is none.
 func (r row) doubt() string {
 	limit := 7.0
-	if r.TwoConnections > 0 {
+	if strings.Contains(r.Name, postgresSink) {
 		limit = 3
 	}
 	if r.YardstickCPU <= limit {
@@ -73,10 +76,10 @@ func writeTable(out io.Writer, r report) {
 
 func writeRows(out io.Writer, r report) {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', tabwriter.AlignRight)
-	fmt.Fprintln(w, "row\ttwg rows/s\tyardstick\tratio\t\thost CPU\t\tsource\tsink\tbroker\tdatabase\tyardstick\tits database\tpeak MB\thost MB\tgrowth\t")
+	fmt.Fprintln(w, "row\ttwg rows/s\tyardstick\tratio\ttarget\t\thost CPU\t\tsource\tsink\tbroker\tdatabase\tyardstick\tits database\tpeak MB\thost MB\tgrowth\t")
 	for _, x := range r.Rows {
-		fmt.Fprintf(w, "%s\t%.0f\t%.0f\t%.2f\t%s\t%.2f\t%s\t%.2f\t%.2f\t%.2f\t%.2f\t%.2f\t%.2f\t%.0f\t%.0f\t%+.1f\t\n",
-			x.Name, x.TwgRowsPerS, x.YardstickRowsPerS, x.Ratio, x.verdict(x.Ratio >= minRatio),
+		fmt.Fprintf(w, "%s\t%.0f\t%.0f\t%.2f\t%.1f\t%s\t%.2f\t%s\t%.2f\t%.2f\t%.2f\t%.2f\t%.2f\t%.2f\t%.0f\t%.0f\t%+.1f\t\n",
+			x.Name, x.TwgRowsPerS, x.YardstickRowsPerS, x.Ratio, minRatio[x.Name], x.verdict(x.Ratio >= minRatio[x.Name]),
 			x.HostCPU, x.verdict(x.HostCPU <= maxHostCPU), x.SourceCPU, x.SinkCPU, x.BrokerCPU, x.DatabaseCPU, x.YardstickCPU, x.YardstickDatabaseCPU,
 			x.PeakRSS, x.HostPeakRSS, x.HostRSSGrowth)
 	}
@@ -85,14 +88,11 @@ func writeRows(out io.Writer, r report) {
 		if x.Unjudged != "" {
 			fmt.Fprintf(out, "%s is not judged: %s\n", x.Name, x.Unjudged)
 		}
-		if x.TwoConnections > 0 {
-			fmt.Fprintf(out, "%s with two connections: %.0f rows/s, %.2f of the yardstick's one\n", x.Name, x.TwoConnections, x.TwoRatio)
-		}
 	}
 	fmt.Fprintf(out, "host memory over %d records in one run: peak %.0f MB, growth %+.1f MB (%s)\n",
 		r.Memory.Records, r.Memory.HostPeakRSS, r.Memory.HostRSSGrowth, flatness(r.Memory))
-	fmt.Fprintf(out, "medians of %d alternating pairs; CPU in seconds per million records; expected: ratio >= %.2f, host CPU <= %.1f\n",
-		r.Options.Runs, minRatio, maxHostCPU)
+	fmt.Fprintf(out, "medians of %d alternating pairs; CPU in seconds per million records; expected: host CPU <= %.1f\n",
+		r.Options.Runs, maxHostCPU)
 }
 
 // flatness allows a tenth of the peak, which is what the garbage collector's

@@ -21,18 +21,18 @@ func outcomeOf(rate, cpu float64) outcome {
 
 func TestMakeRowTakesMedians(t *testing.T) {
 	r := makeRow("x", 2_000_000, []pair{
-		{outcomeOf(100, 2), outcomeOf(200, 9), outcomeOf(220, 1)},
-		{outcomeOf(180, 4), outcomeOf(210, 8), outcomeOf(300, 1)},
-		{outcomeOf(150, 3), outcomeOf(100, 2), outcomeOf(90, 1)},
+		{outcomeOf(100, 2), outcomeOf(200, 9)},
+		{outcomeOf(180, 4), outcomeOf(210, 8)},
+		{outcomeOf(150, 3), outcomeOf(100, 2)},
 	})
 	for _, c := range []struct {
 		name      string
 		got, want float64
 	}{
-		{"twg", r.TwgRowsPerS, 150}, {"yardstick", r.YardstickRowsPerS, 200}, {"ratio", r.Ratio, 0.75},
+		{"twg", r.TwgRowsPerS, 150}, {"yardstick", r.YardstickRowsPerS, 200}, {"ratio", r.Ratio, 180.0 / 210},
 		{"host", r.HostCPU, 1.5}, {"source", r.SourceCPU, 2}, {"sink", r.SinkCPU, 2.5}, {"broker", r.BrokerCPU, 3},
 		{"yardstick CPU", r.YardstickCPU, 6}, {"database CPU", r.DatabaseCPU, 4}, {"yardstick's database CPU", r.YardstickDatabaseCPU, 6.5},
-		{"two connections", r.TwoConnections, 220}, {"two ratio", r.TwoRatio, 1.1}, {"peak", r.PeakRSS, 1 + 2 + 3}, {"growth", r.HostRSSGrowth, 1},
+		{"peak", r.PeakRSS, 1 + 2 + 3}, {"growth", r.HostRSSGrowth, 1},
 		{"bytes", r.TwgBytesPerRow, 75},
 	} {
 		if c.got != c.want {
@@ -73,10 +73,10 @@ func TestWriteTableJudges(t *testing.T) {
 		ratio, host float64
 		pass, short int
 	}{
-		{.75, 1.6, 2, 0}, {.749, 1.6, 1, 1}, {.9, 1.61, 1, 1}, {.5, 3, 0, 2},
+		{1.3, 1.6, 2, 0}, {1.29, 1.6, 1, 1}, {1.4, 1.61, 1, 1}, {.5, 3, 0, 2},
 	} {
 		var b bytes.Buffer
-		writeTable(&b, report{Rows: []row{{Name: "x", Ratio: c.ratio, HostCPU: c.host}}})
+		writeTable(&b, report{Rows: []row{{Name: "kafka-postgres-zstd", Ratio: c.ratio, HostCPU: c.host}}})
 		if p, s := strings.Count(b.String(), "PASS"), strings.Count(b.String(), "short"); p != c.pass || s != c.short {
 			t.Errorf("ratio %v, host %v: %d PASS and %d short in\n%s", c.ratio, c.host, p, s, b.String())
 		}
@@ -86,16 +86,17 @@ func TestWriteTableJudges(t *testing.T) {
 // Against a yardstick that is slow itself nothing is judged.
 func TestSlowYardstick(t *testing.T) {
 	for _, c := range []struct {
-		cpu, two float64
-		judged   bool
-	}{{7, 0, true}, {7.1, 0, false}, {3, 100, true}, {3.1, 100, false}} {
+		cpu    float64
+		row    string
+		judged bool
+	}{{7, "kafka-parquet", true}, {7.1, "kafka-parquet", false}, {3, "kafka-postgres", true}, {3.1, "kafka-postgres", false}} {
 		run := outcomeOf(100, 1)
 		run.cpu[roleYardstick] = c.cpu
-		r := makeRow("x", 1_000_000, []pair{{run, run, outcomeOf(c.two, 1)}})
+		r := makeRow(c.row, 1_000_000, []pair{{run, run}})
 		var b bytes.Buffer
 		writeTable(&b, report{Rows: []row{r}})
 		out := b.String()
-		if judged := strings.Contains(out, "PASS"); judged != c.judged || strings.Contains(out, "x is not judged: the yardstick took") == c.judged {
+		if judged := strings.Contains(out, "PASS"); judged != c.judged || strings.Contains(out, c.row+" is not judged: the yardstick took") == c.judged {
 			t.Errorf("%+v:\n%s", c, out)
 		}
 	}

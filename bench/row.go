@@ -2,34 +2,23 @@ package main
 
 import "fmt"
 
-// pair is one run of each; two is twg's with two connections to a database,
-// and zero elsewhere.
-type pair struct{ twg, yardstick, two outcome }
+// pair is one run of each.
+type pair struct{ twg, yardstick outcome }
 
 // check compares what was written: ids and, in a table, all columns.
 func (p pair) check() error {
-	want := p.yardstick.output
-	got := []output{p.twg.output}
-	if p.two.rowsPerSecond > 0 {
-		got = append(got, p.two.output)
+	o, want := p.twg.output, p.yardstick.output
+	if o.ids != want.ids {
+		return fmt.Errorf("wrong result: record ids of twg and yardstick differ: %x, %x", o.ids, want.ids)
 	}
-	for _, o := range got {
-		if o.ids != want.ids {
-			return fmt.Errorf("wrong result: record ids of twg and yardstick differ: %x, %x", o.ids, want.ids)
-		}
-		if o.content != want.content {
-			return fmt.Errorf("wrong result: rows of twg and yardstick have the same ids and differ: %s, %s", o.content, want.content)
-		}
+	if o.content != want.content {
+		return fmt.Errorf("wrong result: rows of twg and yardstick have the same ids and differ: %s, %s", o.content, want.content)
 	}
 	return nil
 }
 
 func (p pair) String() string {
-	s := fmt.Sprintf("twg %.0f rows/s, yardstick %.0f rows/s", p.twg.rowsPerSecond, p.yardstick.rowsPerSecond)
-	if p.two.rowsPerSecond > 0 {
-		s += fmt.Sprintf(", twg with two connections %.0f rows/s", p.two.rowsPerSecond)
-	}
-	return s
+	return fmt.Sprintf("twg %.0f rows/s, yardstick %.0f rows/s", p.twg.rowsPerSecond, p.yardstick.rowsPerSecond)
 }
 
 // row is one line of the table and one object of latest.json. All figures
@@ -49,12 +38,9 @@ type row struct {
 	YardstickCPU float64 `json:"yardstick_cpu_s_per_m"`
 
 	// The database's CPU is that of all its processes, under twg and under the
-	// yardstick. TwoConnections is twg's rate with two connections, and
-	// TwoRatio that against the yardstick's one.
+	// yardstick.
 	DatabaseCPU          float64 `json:"database_cpu_s_per_m,omitempty"`
 	YardstickDatabaseCPU float64 `json:"yardstick_database_cpu_s_per_m,omitempty"`
-	TwoConnections       float64 `json:"twg_2_connections_rows_per_s,omitempty"`
-	TwoRatio             float64 `json:"ratio_2_connections,omitempty"`
 
 	// PeakRSS is the sum of the peaks of host, source and sink.
 	PeakRSS          float64 `json:"peak_rss_mb"`
@@ -88,7 +74,6 @@ const memoryPoints = 20
 type runs struct {
 	Twg       float64 `json:"twg_rows_per_s"`
 	Yardstick float64 `json:"yardstick_rows_per_s"`
-	Two       float64 `json:"twg_2_connections_rows_per_s,omitempty"`
 }
 
 func makeRow(name string, records int64, pairs []pair) row {
@@ -110,17 +95,15 @@ func makeRow(name string, records int64, pairs []pair) row {
 		YardstickCPU:         med(func(p pair) float64 { return p.yardstick.cpu[roleYardstick] / millions }),
 		DatabaseCPU:          cpu(roleDatabase),
 		YardstickDatabaseCPU: med(func(p pair) float64 { return p.yardstick.cpu[roleDatabase] / millions }),
-		TwoConnections:       med(func(p pair) float64 { return p.two.rowsPerSecond }),
 		HostPeakRSS:          peak(roleHost), SourcePeakRSS: peak(roleSource), SinkPeakRSS: peak(roleSink),
 		YardstickPeakRSS: med(func(p pair) float64 { return mb(float64(p.yardstick.peak[roleYardstick])) }),
 		HostRSSGrowth:    med(func(p pair) float64 { return mb(p.twg.rootGrowth) }),
 		TwgBytesPerRow:   med(func(p pair) float64 { return float64(p.twg.output.bytes) / float64(records) }),
 	}
-	r.Ratio = r.TwgRowsPerS / r.YardstickRowsPerS
-	r.TwoRatio = r.TwoConnections / r.YardstickRowsPerS
+	r.Ratio = med(func(p pair) float64 { return p.twg.rowsPerSecond / p.yardstick.rowsPerSecond })
 	r.PeakRSS = r.HostPeakRSS + r.SourcePeakRSS + r.SinkPeakRSS
 	for _, p := range pairs {
-		r.Runs = append(r.Runs, runs{p.twg.rowsPerSecond, p.yardstick.rowsPerSecond, p.two.rowsPerSecond})
+		r.Runs = append(r.Runs, runs{p.twg.rowsPerSecond, p.yardstick.rowsPerSecond})
 	}
 	r.Unjudged = r.doubt()
 	return r

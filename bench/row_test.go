@@ -14,11 +14,9 @@ func TestPairCheck(t *testing.T) {
 		pair  pair
 		wrong string
 	}{
-		{"same", pair{same, same, same}, ""},
-		{"no second run", pair{twg: same, yardstick: same}, ""},
-		{"other ids", pair{other, same, same}, "ids"},
-		{"other ids with two connections", pair{same, same, other}, "ids"},
-		{"other columns", pair{changed, same, same}, "rows"},
+		{"same", pair{same, same}, ""},
+		{"other ids", pair{other, same}, "ids"},
+		{"other columns", pair{changed, same}, "rows"},
 	} {
 		err := c.pair.check()
 		if c.wrong == "" && err != nil || c.wrong != "" && (err == nil || !strings.Contains(err.Error(), c.wrong)) {

@@ -7,8 +7,8 @@ import "testing"
 // A short run into a real PostgreSQL.
 func TestSoakBenchRunsIntoADatabase(t *testing.T) {
 	for _, r := range shortRun(t, "kafka-postgres", "kafka-postgres-zstd") {
-		if r.TwoConnections <= 0 || r.TwoRatio <= 0 || len(r.Runs) != 1 || r.Runs[0].Two <= 0 {
-			t.Errorf("%s: two connections were not measured: %+v", r.Name, r)
+		if r.TwgBytesPerRow <= 0 || len(r.Runs) != 1 {
+			t.Errorf("%s: the table was not measured: %+v", r.Name, r)
 		}
 	}
 }

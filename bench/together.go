@@ -89,14 +89,14 @@ func (s *side) prepare(ctx context.Context, h *harness, c benchCase, name string
 // name.
 func (s *side) place(ctx context.Context, h *harness, c benchCase, name string) (place, error) {
 	if c.sink != postgresSink {
-		return h.place(c, 1), nil
+		return h.place(c), nil
 	}
 	d, err := h.database.fresh(ctx, name)
 	if err != nil {
 		return nil, err
 	}
 	s.databases = append(s.databases, d)
-	return rawTable{d, 1}, nil
+	return rawTable{d}, nil
 }
 
 func (s *side) close() {

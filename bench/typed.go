@@ -31,9 +31,9 @@ type entrant struct {
 func (h *harness) appendPair(ctx context.Context, c benchCase, swap bool) (sample, error) {
 	var typed place = typedFiles{}
 	if c.sink == postgresSink {
-		typed = typedTable{rawTable{h.database, 1}, "append"}
+		typed = typedTable{rawTable{h.database}, "append"}
 	}
-	s, out, err := h.inTurn(ctx, ordersTopic, swap, entrant{ofTyped, twg, typed}, entrant{ofRaw, twg, h.place(c, 1)})
+	s, out, err := h.inTurn(ctx, ordersTopic, swap, entrant{ofTyped, twg, typed}, entrant{ofRaw, twg, h.place(c)})
 	if err == nil && out[0].ids != out[1].ids {
 		err = errors.New("wrong result: the typed and the raw sink hold different records")
 	}
@@ -41,7 +41,7 @@ func (h *harness) appendPair(ctx context.Context, c benchCase, swap bool) (sampl
 }
 
 func (h *harness) upsertPair(ctx context.Context, _ benchCase, swap bool) (sample, error) {
-	table := typedTable{rawTable{h.database, 1}, "upsert"}
+	table := typedTable{rawTable{h.database}, "upsert"}
 	s, out, err := h.inTurn(ctx, ordersTopic, swap, entrant{ofTyped, twg, table}, entrant{ofLoop, yardstick, table})
 	if err == nil && out[0].content != out[1].content {
 		err = errors.New("wrong result: the tables of twg and the staging loop differ")
