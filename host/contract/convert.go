@@ -140,7 +140,7 @@ func (cv *Converter) tooLarge(last bool) bool {
 }
 
 func (cv *Converter) finish() (*sdk.Typed, Counts, error) {
-	typed := &sdk.Typed{Refused: cv.refused}
+	typed := &sdk.Typed{Refused: append([]sdk.Refusal(nil), cv.refused...)}
 	for i, b := range cv.builders {
 		if b.rows == 0 {
 			continue
@@ -165,14 +165,27 @@ func (cv *Converter) counts() Counts {
 			counts[Tally{Contract: b.spec.Name, Outcome: Filtered}] = b.filtered
 		}
 	}
-	for _, r := range cv.refused {
-		counts[Tally{r.Contract, Refused, r.Reason, r.Rule}]++
-	}
+	counts.addRefused(cv.refused)
 	return counts
 }
 
+// addRefused looks a run of like refusals up once.
+func (c Counts) addRefused(refused []sdk.Refusal) {
+	for len(refused) > 0 {
+		first, n := &refused[0], 1
+		for n < len(refused) && refused[n].Rule == first.Rule && refused[n].Reason == first.Reason && refused[n].Contract == first.Contract {
+			n++
+		}
+		c[Tally{first.Contract, Refused, first.Reason, first.Rule}] += n
+		refused = refused[n:]
+	}
+}
+
 func (cv *Converter) reset() {
-	cv.refused, cv.pending, cv.unmeasured = nil, nil, 0
+	if clear(cv.refused); cap(cv.refused) > 4*len(cv.refused) {
+		cv.refused = nil
+	}
+	cv.refused, cv.pending, cv.unmeasured = cv.refused[:0], nil, 0
 	cv.record.frame, cv.record.payload = frame.View{}, nil
 	for _, b := range cv.builders {
 		b.reset()

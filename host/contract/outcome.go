@@ -74,6 +74,7 @@ type verdict struct {
 	rule   string
 	err    error
 	text   string
+	waits  bool
 }
 
 // detail is spelled once, as many records may share a verdict.
@@ -90,10 +91,10 @@ func refuse(reason sdk.RefusalReason, rule string, err error) *verdict {
 	if errors.Is(err, value.ErrTooLarge) || errors.Is(err, column.ErrTooLarge) {
 		reason = sdk.RefusedAsOversize
 	}
-	return &verdict{reason: reason, rule: rule, err: err}
+	return &verdict{reason: reason, rule: rule, err: err, waits: errors.Is(err, value.ErrPending)}
 }
 
-func (v *verdict) pending() bool { return v != nil && errors.Is(v.err, value.ErrPending) }
+func (v *verdict) pending() bool { return v != nil && v.waits }
 
 // printable copies text that may come from a record, short and safe for a terminal.
 func printable(s string) string {

@@ -143,8 +143,10 @@ func (b *Buffer) AppendFrom(src *Buffer, i int) {
 
 // Truncate keeps the first n values.
 func (b *Buffer) Truncate(n int) {
-	kept, _ := slices.BinarySearch(b.nulls, n)
-	b.n, b.nulls = n, b.nulls[:kept]
+	if b.n = n; len(b.nulls) > 0 {
+		kept, _ := slices.BinarySearch(b.nulls, n)
+		b.nulls = b.nulls[:kept]
+	}
 	bytes, inner := n*b.width, n
 	if b.width == varies {
 		b.offsets = b.offsets[:n+1]

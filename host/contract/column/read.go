@@ -42,16 +42,16 @@ func (b *Buffer) Raw(i int) []byte {
 // Int is an integer, or the number behind a date, time or timestamp.
 func (b *Buffer) Int(i int) int64 {
 	if b.width == 4 {
-		return int64(int32(native.Uint32(b.Raw(i))))
+		return int64(int32(native.Uint32(b.data[4*i:])))
 	}
-	return int64(native.Uint64(b.Raw(i)))
+	return int64(native.Uint64(b.data[8*i:]))
 }
 
 func (b *Buffer) Float(i int) float64 {
 	if b.width == 4 {
 		return float64(math.Float32frombits(native.Uint32(b.Raw(i))))
 	}
-	return math.Float64frombits(native.Uint64(b.Raw(i)))
+	return math.Float64frombits(native.Uint64(b.data[8*i:]))
 }
 
 // Unscaled is the digits of a decimal.

@@ -108,7 +108,7 @@ func (t translator) condition(e ast.Expr) term[bool] {
 	case operators.NotEquals:
 		return not(t.equal(args[0], args[1]))
 	case operators.Less, operators.LessEquals, operators.Greater, operators.GreaterEquals:
-		return unary(t.order(args[0], args[1]), signTests[name])
+		return t.compare(args[0], args[1], accepts[name])
 	case operators.In:
 		return t.member(args[0], args[1])
 	case "contains", "startsWith", "endsWith":

@@ -2,8 +2,6 @@ package expr
 
 import (
 	"bytes"
-	"cmp"
-	"math"
 	"regexp"
 	"time"
 
@@ -15,9 +13,12 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-var signTests = map[string]func(int) bool{
-	operators.Less: func(s int) bool { return s < 0 }, operators.LessEquals: func(s int) bool { return s <= 0 },
-	operators.Greater: func(s int) bool { return s > 0 }, operators.GreaterEquals: func(s int) bool { return s >= 0 },
+// signs is the result of a comparison if its left side is less, equal and greater.
+type signs [3]bool
+
+var accepts = map[string]signs{
+	operators.Less: {true, false, false}, operators.LessEquals: {true, true, false}, operators.Equals: {false, true, false},
+	operators.Greater: {false, false, true}, operators.GreaterEquals: {false, true, true},
 }
 
 var textTests = map[string]func(a, b []byte) bool{"contains": bytes.Contains, "startsWith": bytes.HasPrefix, "endsWith": bytes.HasSuffix}
@@ -31,7 +32,7 @@ func (t translator) equal(a, b ast.Expr) term[bool] {
 	case t.has(a, types.BoolType):
 		return binary(t.condition(a), t.condition(b), func(x, y bool) bool { return x == y })
 	}
-	return unary(t.order(a, b), func(sign int) bool { return sign == 0 })
+	return t.compare(a, b, accepts[operators.Equals])
 }
 
 func (t translator) has(e ast.Expr, want *types.Type) bool {
@@ -68,18 +69,34 @@ func (t translator) member(e, list ast.Expr) term[bool] {
 	return found
 }
 
-// order is the sign of a - b.
-func (t translator) order(a, b ast.Expr) term[int] {
+func (t translator) compare(a, b ast.Expr, want signs) term[bool] {
 	switch {
 	case t.has(a, types.StringType):
-		return binary(t.text(a), t.text(b), bytes.Compare)
+		return binary(t.text(a), t.text(b), func(x, y []byte) bool { return want[1+bytes.Compare(x, y)] })
 	case t.has(a, types.TimestampType):
-		return binary(t.instant(a), t.instant(b), time.Time.Compare)
+		return binary(t.instant(a), t.instant(b), func(x, y time.Time) bool { return want[1+x.Compare(y)] })
 	case t.has(a, decimalType), t.has(b, decimalType), t.has(a, types.IntType) && t.has(b, types.IntType):
 		x, y := align(t.exact(a), t.exact(b))
-		return binary(x.digits, y.digits, cmp.Compare[int64])
+		return compareNumbers(x.digits, y.digits, want)
 	}
-	return partial(t.float(a), t.float(b), func(x, y float64) (int, bool) { return cmp.Compare(x, y), !math.IsNaN(x) && !math.IsNaN(y) })
+	return compareNumbers(t.float(a), t.float(b), want)
+}
+
+func compareNumbers[T int64 | float64](a, b term[T], want signs) term[bool] {
+	if a == nil || b == nil {
+		return nil
+	}
+	return func(r *Row) bool {
+		x, y := a(r), b(r)
+		switch {
+		case x < y:
+			return want[0]
+		case x > y:
+			return want[2]
+		}
+		r.require(x == y) // or else one is NaN
+		return want[1]
+	}
 }
 
 func (t translator) text(e ast.Expr) term[[]byte] {
