@@ -1,0 +1,18 @@
+package main
+
+import (
+	"testing"
+	"time"
+)
+
+func TestSinceTakesDaysDatesAndAges(t *testing.T) {
+	wednesday := time.Date(2026, 4, 1, 10, 0, 0, 0, time.UTC)
+	for text, want := range map[string]string{
+		"Monday": "03-30 00h", "wed": "04-01 00h", "thursday": "03-26 00h", "today": "04-01 00h",
+		"yesterday": "03-31 00h", "2h": "04-01 08h", "7d": "03-25 10h", "2026-01-31": "01-31 00h",
+	} {
+		if got, err := parseSince(text, wednesday); err != nil || got.Format("01-02 15h") != want {
+			t.Errorf("%s: %v, %v; want %s", text, got, err, want)
+		}
+	}
+}
