@@ -30,6 +30,7 @@ type cli struct {
 	Reset    resetCmd    `cmd:"" help:"Start streams over, after showing what that repeats or deletes."`
 	Raw      rawCmd      `cmd:"" help:"Maintain the primary-raw sink."`
 	Lake     lakeCmd     `cmd:"" help:"Maintain a directory of Parquet files."`
+	Dedup    dedupCmd    `cmd:"" help:"Look for duplicate records."`
 	Fmt      fmtCmd      `cmd:"" help:"Format pipeline files."`
 	Plugins  pluginsCmd  `cmd:"" help:"List or pin plugin programs."`
 	Dev      devCmd      `cmd:"" help:"Services for trying twg out."`

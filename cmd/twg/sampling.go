@@ -25,7 +25,11 @@ type sampleFlags struct {
 	At             string        `help:"JSON pointer of the list of records in a document; / for the document itself." placeholder:"POINTER"`
 	ConnectTimeout time.Duration `help:"Give up if the source or the registry has not answered for this long; 0: never." default:"30s"`
 	JSON           bool          `help:"Print the result as JSON."`
+
+	read sourceReader // nil: sample.FromSource
 }
+
+type sourceReader func(context.Context, sdk.Source, sample.SourceOptions) (*sample.Sample, error)
 
 const maxSample = 1_000_000
 
@@ -98,7 +102,11 @@ func (c *sampleFlags) fromSource(ctx context.Context, a *app, file *config.Confi
 	}
 	limits := sdk.DefaultLimits
 	limits.OnlyTopic, limits.ConnectWithin = c.Topic, c.ConnectTimeout/2
-	s, err := sample.FromSource(ctx, source, sample.SourceOptions{Records: c.Records, Limits: limits, Patience: c.ConnectTimeout, Hide: file.Secrets.Hide})
+	read := c.read
+	if read == nil {
+		read = sample.FromSource
+	}
+	s, err := read(ctx, source, sample.SourceOptions{Records: c.Records, Limits: limits, Patience: c.ConnectTimeout, Hide: file.Secrets.Hide})
 	if ctx.Err() != nil {
 		return nil, errInterrupted
 	}

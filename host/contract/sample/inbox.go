@@ -13,6 +13,7 @@ import (
 // inbox is the sdk.Events of a source that is sampled. No method blocks.
 type inbox struct {
 	options SourceOptions
+	visit   Visitor // nil: records are kept
 	moved   chan struct{}
 
 	mu      sync.Mutex
@@ -75,7 +76,7 @@ func (in *inbox) Batch(_ context.Context, b *sdk.Batch) error {
 	in.locked(func() {
 		in.spent += b.Bytes()
 		for _, span := range b.Spans {
-			in.run(span.Run).take(b.Frame, span)
+			in.take(b.Frame, span)
 		}
 	})
 	return nil

@@ -33,15 +33,20 @@ var errSilent = errors.New("the source has sent nothing")
 // of each. It never commits. See Harmless for the sources that it suits.
 func FromSource(ctx context.Context, source sdk.Source, o SourceOptions) (*Sample, error) {
 	in := &inbox{options: o, moved: make(chan struct{}, 1)}
+	err := in.read(ctx, source)
+	return conclude(in.sample(), err)
+}
+
+func (in *inbox) read(ctx context.Context, source sdk.Source) error {
 	reader, err := source.Open(ctx, in)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	err = reading{reader, in}.all(ctx)
 	closing, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeTimeout)
 	defer cancel()
 	reader.Close(closing)
-	return conclude(in.sample(), err)
+	return err
 }
 
 // conclude makes do with what a source has sent before it fell silent.
