@@ -42,6 +42,8 @@ var allCases = []benchCase{
 	{"kafka-parquet-zstd", "zstd", "zstd", parquetSink, ""},
 	{"kafka-postgres", "plain", "none", postgresSink, ""},
 	{"kafka-postgres-zstd", "zstd", "zstd", postgresSink, ""},
+	{latencyRow, "plain", "none", postgresSink, latencyRow},
+	{growthRow, "plain", "none", postgresSink, growthRow},
 	{rawFirstRow, "plain", "none", postgresSink, rawFirstRow},
 	{deadRow, "plain", "none", postgresSink, deadRow},
 	{recoveryRow, "plain", "none", postgresSink, recoveryRow},

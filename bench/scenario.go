@@ -82,6 +82,10 @@ func (h *harness) measureScenario(ctx context.Context, c benchCase) (scenario, e
 		run, conclude = h.deadPair, concludeDead
 	case recoveryRow:
 		run, conclude = h.recoveryPair, concludeRecovery
+	case latencyRow:
+		run, conclude = h.latencyPair, concludeLatency
+	case growthRow:
+		run, conclude = h.growthPair, concludeGrowth
 	case flowRow:
 		run, conclude = h.flowPair, concludeFlow
 	case zerobusRow:
