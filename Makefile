@@ -15,7 +15,7 @@ POSITIONS ?=
 TOPOLOGY ?=
 MODE   ?=
 WHAT   ?= fast
-export ROWS RUNS ONLY PROFILE BASE
+export ROWS RUNS ONLY PROFILE BASE PEERS
 
 .PHONY: build dist run test soak faults bench model generate fmt clean
 
@@ -61,6 +61,7 @@ faults:
 
 # Speed against a one-process yardstick; ROWS=, RUNS= and ONLY= shorten it.
 # BASE=COMMIT: this tree against that commit instead, side by side.
+# PEERS=1: against Telegraf, Bento and Kafka Connect (docs/compared.md).
 bench:
 	@$(GO) run ./bench
 

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"maps"
 	"strconv"
 
 	"github.com/jackc/pgx/v5"
@@ -33,8 +34,13 @@ type database struct {
 	conn   *pgx.Conn
 }
 
-func startDatabase(ctx context.Context) (*database, error) {
-	s, err := postgres.Start(ctx, postgres.Config{Settings: databaseSettings})
+// startDatabase also turns on the named settings.
+func startDatabase(ctx context.Context, on ...string) (*database, error) {
+	settings := maps.Clone(databaseSettings)
+	for _, name := range on {
+		settings[name] = "on"
+	}
+	s, err := postgres.Start(ctx, postgres.Config{Settings: settings})
 	if err != nil {
 		return nil, err
 	}

@@ -37,6 +37,24 @@ func TestReadTableFindsWhatIsWrong(t *testing.T) {
 	}
 }
 
+func TestPeersAreMeasuredByTheirTable(t *testing.T) {
+	d, err := startDatabase(t.Context(), "track_commit_timestamp")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(d.close)
+	a := arena{database: d, records: 100}
+	const rows = "insert into bench select i, repeat('x', 410) from generate_series"
+	execAll(t, d, "create table bench (id int, value text)",
+		rows+"(1, 5) i", rows+"(6, 20) i", rows+"(14, 84) i", rows+"(85, 97) i", "insert into bench values (98, 'cut')")
+	if got, err := a.count(t.Context(), "id"); err != nil || got != (arrivals{Rows: 104, Duplicates: 7, Lost: 3}) {
+		t.Errorf("counted %+v, %v", got, err)
+	}
+	if from, to, err := a.steadyPart(t.Context()); err != nil || from.Rows != 20 || to.Rows != 91 {
+		t.Errorf("timed from %v to %v, %v", from, to, err)
+	}
+}
+
 func execAll(t *testing.T, d *database, statements ...string) {
 	t.Helper()
 	for _, sql := range statements {

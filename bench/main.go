@@ -3,6 +3,7 @@
 // one run. Other rows are of secondaries and recovery, and of what flow control
 // costs. With BASE, a commit, it measures this tree against that one instead. It
 // prints a table and writes bench/out/latest.json; docs/internals/bench.md explains both.
+// With PEERS, it measures twg against other programs: docs/compared.md.
 // Run it from the repository's root.
 //
 // The environment shortens a run: ROWS (records a topic), RUNS (pairs), ONLY
@@ -37,6 +38,9 @@ func runBench(ctx context.Context) error {
 	o, err := parseOptions(os.Getenv)
 	if err != nil {
 		return err
+	}
+	if o.peers != "" {
+		return benchPeers(ctx, o)
 	}
 	rep, err := bench(ctx, o)
 	if err != nil {

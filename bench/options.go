@@ -16,6 +16,7 @@ type options struct {
 	// base is the commit that this tree is compared with; empty: twg is compared
 	// with the yardstick.
 	base    string
+	peers   string // what is compared with other programs; empty: nothing
 	only    []string
 	profile bool
 	out     string // directory for binaries, runs and the report
@@ -85,6 +86,9 @@ func parseOptions(env func(string) string) (options, error) {
 	}
 	if s := env("ONLY"); s != "" {
 		o.only = strings.Split(s, ",")
+	}
+	if o.peers = env("PEERS"); o.peers != "" {
+		return o, o.checkPeers()
 	}
 	for _, name := range o.only {
 		if !slices.ContainsFunc(o.possible(), func(c benchCase) bool { return c.name == name }) {

@@ -17,6 +17,8 @@ func TestParseOptions(t *testing.T) {
 		{name: "against a commit", env: map[string]string{"BASE": "HEAD"}, records: 750_000, runs: 10, cases: 2},
 		{name: "against a commit, one row", env: map[string]string{"BASE": "HEAD", "ONLY": "kafka-postgres-zstd", "RUNS": "2"}, records: 750_000, runs: 2, cases: 1},
 		{name: "a row of one commit", env: map[string]string{"BASE": "HEAD", "ONLY": "flow-control"}, bad: true},
+		{name: "unknown peer", env: map[string]string{"PEERS": "1", "ONLY": "kafka-parquet"}, bad: true},
+		{name: "peers and a commit", env: map[string]string{"PEERS": "1", "BASE": "HEAD"}, bad: true},
 		{name: "no number", env: map[string]string{"ROWS": "many"}, bad: true},
 		{name: "too few", env: map[string]string{"ROWS": "1"}, bad: true},
 		{name: "no runs", env: map[string]string{"RUNS": "0"}, bad: true},

@@ -48,7 +48,7 @@ type report struct {
 }
 
 // writeJSON replaces the file at path.
-func writeJSON(path string, r report) error {
+func writeJSON(path string, r any) error {
 	b, err := json.MarshalIndent(r, "", "  ")
 	if err != nil {
 		return fmt.Errorf("encode report: %w", err)

@@ -1,0 +1,37 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/twg-io/twg/bench/peers"
+)
+
+func TestPeersReport(t *testing.T) {
+	whole, holed := arrivals{Rows: 5000}, arrivals{Rows: 5002, Duplicates: 1002, Lost: 1000}
+	f := field{Skipped: map[string]string{}, Competitors: []*competitor{
+		{Name: "twg", Rounds: []lap{{Rate: 3000}, {Rate: 6000}}, Killed: &ordeal{}, Outage: &ordeal{}},
+		{
+			Name: "telegraf", Version: "v1", Rounds: []lap{{whole, 2000, 1, 2, 3}, {holed, 3000, 1, 2, 3}},
+			Killed: &ordeal{arrivals: holed}, Outage: &ordeal{whole, 70, true},
+		},
+	}}
+	f.enter(t.Context(), peers.Peer{Name: "absent", Get: func(context.Context) (peers.Runner, string, error) {
+		return nil, "", errors.New("no mvn")
+	}})
+	var out strings.Builder
+	f.write(&out)
+	for _, want := range []string{
+		"| telegraf v1 | 2,500 | 1.75 (1.50-2.00) | 1.0 | 2.0 | 3 | 4,000 |", "2 times Telegraf: short",
+		"| telegraf | 1,002 / 1,000 | 0 / 0, needed a restart | 70 |", "Skipped absent: no mvn",
+	} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("want %q in\n%s", want, &out)
+		}
+	}
+	if f.Competitors[0].check(holed) == nil || f.Competitors[1].check(holed) != nil {
+		t.Error("a loss must fail the bench for twg, and only for twg")
+	}
+}
