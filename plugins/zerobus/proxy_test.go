@@ -43,6 +43,17 @@ func throughAProxy(t *testing.T) {
 	}
 }
 
+func pastAProxy(t *testing.T) {
+	proxy := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
+		t.Errorf("the proxy was asked for an unencrypted tunnel to %s", r.Host)
+		out.WriteHeader(http.StatusForbidden)
+	}))
+	defer proxy.Close()
+	w := plainWorld(t)
+	trouble{set: settings{"proxy": proxy.URL}}.meet(w)
+	w.threeAreDurable()
+}
+
 func relay(out http.ResponseWriter, address string) {
 	server := must(net.Dial("tcp", address))
 	client, _, _ := http.NewResponseController(out).Hijack()

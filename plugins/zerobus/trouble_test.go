@@ -104,7 +104,7 @@ func TestTroubleThatEndsTheSession(t *testing.T) {
 func TestConnections(t *testing.T) {
 	together(t, map[string]func(*testing.T){
 		"one ack for a hundred": oneAckForAHundred, "late acks": lateAcks, "goaway": goAway, "no reading": serverDoesNotRead,
-		"no answer": createHangs, "tokens": tokenEndpoint, "streams": severalStreams, "tls and proxy": throughAProxy,
+		"no answer": createHangs, "tokens": tokenEndpoint, "streams": severalStreams, "tls and proxy": throughAProxy, "no tls, no proxy": pastAProxy,
 	}, func(t *testing.T, run func(*testing.T)) { run(t) })
 }
 

@@ -62,7 +62,7 @@ func (e *Ephemeral) newClient() (*grpc.ClientConn, error) {
 		security = insecure.NewCredentials()
 	}
 	return grpc.NewClient("passthrough:///"+workspace.HostPort(e.Endpoint), grpc.WithAuthority(e.Endpoint.Host), grpc.WithTransportCredentials(security),
-		grpc.WithContextDialer(e.Network.Dial), grpc.WithDisableRetry(), grpc.WithUserAgent("twg"), grpc.WithWriteBufferSize(256<<10))
+		grpc.WithContextDialer(e.Network.Dialer(e.Endpoint)), grpc.WithDisableRetry(), grpc.WithUserAgent("twg"), grpc.WithWriteBufferSize(256<<10))
 }
 
 func (e *Ephemeral) createRequest() *zerobuspb.EphemeralStreamRequest {

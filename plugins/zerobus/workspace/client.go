@@ -38,7 +38,9 @@ type Client struct {
 
 // New contacts nothing.
 func New(cfg Config) *Client {
-	dial := func(ctx context.Context, _, address string) (net.Conn, error) { return cfg.Network.Dial(ctx, address) }
+	dial := func(ctx context.Context, _, address string) (net.Conn, error) {
+		return cfg.Network.Dialer(cfg.URL)(ctx, address)
+	}
 	c := &Client{cfg: cfg, web: &http.Client{
 		Transport:     &http.Transport{DialContext: dial, TLSClientConfig: cfg.Network.TLS(), DisableKeepAlives: true},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },

@@ -59,14 +59,27 @@ func (n Network) TLS() *tls.Config {
 	return &tls.Config{RootCAs: n.Roots, MinVersion: tls.VersionTLS12}
 }
 
-// Dial connects to host:port, through the proxy if there is one.
-func (n Network) Dial(ctx context.Context, address string) (net.Conn, error) {
+// Dialer returns the function that connects to a server. One without TLS is on this
+// machine and is dialed directly, because a proxy could read the credentials.
+func (n Network) Dialer(server *url.URL) func(ctx context.Context, address string) (net.Conn, error) {
+	if server.Scheme == "http" {
+		return dialDirectly
+	}
+	return n.dial
+}
+
+func dialDirectly(ctx context.Context, address string) (net.Conn, error) {
+	return new(net.Dialer).DialContext(ctx, "tcp", address)
+}
+
+// dial connects to host:port, through the proxy if there is one.
+func (n Network) dial(ctx context.Context, address string) (net.Conn, error) {
 	proxy, err := n.proxyFor(address)
 	if err != nil {
 		return nil, errors.New("HTTPS_PROXY is not a URL")
 	}
 	if proxy == nil {
-		return new(net.Dialer).DialContext(ctx, "tcp", address)
+		return dialDirectly(ctx, address)
 	}
 	conn, err := n.dialProxy(ctx, proxy)
 	if err == nil {
@@ -88,7 +101,7 @@ func (n Network) proxyFor(address string) (*url.URL, error) {
 func (n Network) dialProxy(ctx context.Context, proxy *url.URL) (net.Conn, error) {
 	switch proxy.Scheme {
 	case "http":
-		return new(net.Dialer).DialContext(ctx, "tcp", HostPort(proxy))
+		return dialDirectly(ctx, HostPort(proxy))
 	case "https":
 		return (&tls.Dialer{Config: n.TLS()}).DialContext(ctx, "tcp", HostPort(proxy))
 	}
