@@ -18,11 +18,17 @@ type corkedTLS struct {
 	config                           func() *tls.Config
 }
 
+// socketBuffer lets the kernel take a whole frame before the plugin has to run.
+const socketBuffer = 1 << 20
+
 func newCorkedTLS(config func() *tls.Config) credentials.TransportCredentials {
 	return corkedTLS{credentials.NewTLS(&tls.Config{}), config}
 }
 
 func (c corkedTLS) ClientHandshake(ctx context.Context, _ string, raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
+	if socket, ok := raw.(*net.UnixConn); ok {
+		_ = socket.SetWriteBuffer(socketBuffer) // a smaller one is only slower
+	}
 	config, corked := c.config(), &corkedConn{Conn: raw}
 	conn, info, err := credentials.NewTLS(config).ClientHandshake(ctx, config.ServerName, corked)
 	if err != nil {

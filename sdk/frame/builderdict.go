@@ -33,6 +33,9 @@ func (d *streamDict) reset() {
 }
 
 func (d *streamDict) index(s Stream) int {
+	if last := len(d.list) - 1; last >= 0 && d.list[last] == s { // records come in runs
+		return last
+	}
 	e, ok := d.seen[s]
 	if ok && e.gen == d.gen {
 		return e.index

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"unicode/utf8"
 	"unsafe"
-
-	"github.com/twg-io/twg/plugins/zerobus/delta"
 )
 
 // cell is one value. Its column's type says which member counts.
@@ -32,6 +30,11 @@ func (m *Misfit) Error() string { return "column " + m.Column + " " + m.Problem 
 
 const lacksValue = "is NOT NULL and has no value"
 
+// plain reports that c is a single value that needs no check.
+func (f *field) plain(c *cell) bool {
+	return !c.null && !f.nested && (!f.text || c.utf8) && c.n<<f.spareBits>>f.spareBits == c.n
+}
+
 // check finds what neither encoding can write.
 func (f *field) check(c *cell) error {
 	switch {
@@ -39,7 +42,7 @@ func (f *field) check(c *cell) error {
 		return &Misfit{f.Name, lacksValue}
 	case c.n<<f.spareBits>>f.spareBits != c.n:
 		return &Misfit{f.Name, fmt.Sprintf("is %s, too small for %d", f.Type, c.n)}
-	case f.Type.Kind == delta.String && !c.utf8 && !utf8.ValidString(c.s):
+	case f.text && !c.utf8 && !utf8.ValidString(c.s):
 		return &Misfit{f.Name, "is STRING, and the value is not UTF-8"}
 	}
 	return nil

@@ -43,8 +43,9 @@ type field struct {
 	members []field // of a struct; an array has one, for its elements
 
 	// These follow from Type, and spare each value the lookup.
-	wire      protowire.Type
-	spareBits uint // of an int64
+	wire         protowire.Type
+	text, nested bool
+	spareBits    uint // of an int64
 }
 
 // Bind compares a shape with a table's columns. Its error lists every difference.
@@ -88,6 +89,7 @@ var identifier = regexp.MustCompile(`^[A-Za-z_]\w*$`)
 
 func (b *binder) field(path string, f field) field {
 	f.wire, f.spareBits = wireType(f.Type.Kind), uint(64-f.Type.Kind.Bits())%64
+	f.text, f.nested = f.Type.Kind == delta.String, f.Type.Kind == delta.Array || f.Type.Kind == delta.Struct
 	switch {
 	case !fits(f.from, f.Type):
 		b.differs("%s is %s in the table, and %s needs %s", path, f.Type, f.from, natural(f.from))

@@ -14,7 +14,14 @@ func (f *field) number() protowire.Number { return protowire.Number(f.Position +
 
 func appendMessage(dst []byte, fields []field, row []cell) (_ []byte, err error) {
 	for i := 0; i < len(fields) && err == nil; i++ {
-		dst, err = fields[i].appendProto(dst, &row[fields[i].index])
+		switch f, c := &fields[i], &row[fields[i].index]; { // the usual cases spare two calls
+		case f.wire == protowire.BytesType && f.plain(c):
+			dst = appendText(f.appendTag(dst), c.s)
+		case f.wire == protowire.VarintType && f.plain(c):
+			dst = binary.AppendUvarint(f.appendTag(dst), uint64(c.n))
+		default:
+			dst, err = f.appendProto(dst, c)
+		}
 	}
 	return dst, err
 }
@@ -27,7 +34,7 @@ func (f *field) appendProto(dst []byte, c *cell) ([]byte, error) {
 	if f.Type.Kind == delta.Array {
 		return f.members[0].appendRepeated(dst, c.items)
 	}
-	switch dst = binary.AppendUvarint(dst, protowire.EncodeTag(f.number(), f.wire)); {
+	switch dst = f.appendTag(dst); {
 	case f.wire == protowire.VarintType:
 		return binary.AppendUvarint(dst, uint64(c.n)), nil
 	case f.wire == protowire.Fixed32Type:
@@ -37,7 +44,15 @@ func (f *field) appendProto(dst []byte, c *cell) ([]byte, error) {
 	case f.Type.Kind == delta.Struct:
 		return appendNested(dst, f.members, c.items)
 	}
-	return append(binary.AppendUvarint(dst, uint64(len(c.s))), c.s...), nil
+	return appendText(dst, c.s), nil
+}
+
+func (f *field) appendTag(dst []byte) []byte {
+	return binary.AppendUvarint(dst, protowire.EncodeTag(f.number(), f.wire))
+}
+
+func appendText(dst []byte, s string) []byte {
+	return append(binary.AppendUvarint(dst, uint64(len(s))), s...)
 }
 
 func wireType(k delta.Kind) protowire.Type {
