@@ -17,6 +17,8 @@ type Batcher struct {
 	checks   []Check
 	queues   []*Queue
 	workerOf map[sdk.Stream]int
+	working  int     // how many queues have a worker
+	growth   *growth // nil unless RunUpTo started them
 }
 
 // Worker drains its queue and answers every job. An error fails the session.
@@ -37,6 +39,7 @@ func (w *Batcher) Run(workers ...Worker) {
 		w.queues = append(w.queues, q)
 		run = append(run, func(ctx context.Context) error { return work(ctx, q) })
 	}
+	w.working = len(workers)
 	w.Shell.Run(run...)
 }
 
@@ -47,7 +50,7 @@ func (w *Batcher) Write(ctx context.Context, b *sdk.Batch) error {
 		return fmt.Errorf("write batch %d: %w", b.Seq, err)
 	}
 	size := b.Bytes()
-	for i, share := range w.shareOut(parts) {
+	for i, share := range w.shareOut(ctx, parts) {
 		if len(share) == 0 {
 			continue
 		}
@@ -58,18 +61,14 @@ func (w *Batcher) Write(ctx context.Context, b *sdk.Batch) error {
 	return nil
 }
 
-// shareOut groups parts by worker. New streams go to the workers in turn.
-func (w *Batcher) shareOut(parts []*Part) [][]*Part {
+// shareOut groups parts by worker.
+func (w *Batcher) shareOut(ctx context.Context, parts []*Part) [][]*Part {
 	if len(w.queues) == 1 {
 		return [][]*Part{parts}
 	}
 	shares := make([][]*Part, len(w.queues))
 	for _, p := range parts {
-		i, known := w.workerOf[p.Span.Stream]
-		if !known {
-			i = len(w.workerOf) % len(w.queues)
-			w.workerOf[p.Span.Stream] = i
-		}
+		i := w.workerFor(ctx, p.Span.Stream)
 		shares[i] = append(shares[i], p)
 	}
 	return shares

@@ -10,6 +10,7 @@ import (
 // always fits.
 type Queue struct {
 	limits Limits
+	ended  chan struct{} // closed with the queue
 
 	mu      sync.Mutex
 	jobs    []*Job
@@ -18,7 +19,9 @@ type Queue struct {
 	changed chan struct{} // closed and replaced with every change
 }
 
-func newQueue(limits Limits) *Queue { return &Queue{limits: limits, changed: make(chan struct{})} }
+func newQueue(limits Limits) *Queue {
+	return &Queue{limits: limits, ended: make(chan struct{}), changed: make(chan struct{})}
+}
 
 func (q *Queue) signal() {
 	close(q.changed)
@@ -57,6 +60,9 @@ func (q *Queue) offer(j *Job) (retry <-chan struct{}, err error) {
 func (q *Queue) close() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	if !q.closed {
+		close(q.ended)
+	}
 	q.closed = true
 	q.signal()
 }

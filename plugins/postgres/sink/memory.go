@@ -21,11 +21,11 @@ const (
 // what it writes. Buffers that frames arrive in are up to a quarter larger than
 // they are.
 func (s Settings) memory() sdk.Memory {
-	connections := int64(s.Connections)
+	connections := int64(s.mostConnections())
 	frames := sdk.SinkCredit + int64(sdk.DefaultLimits.FrameBytes) + 2*connections*int64(s.MaxTxBytes)
 	return sdk.Memory{
 		Usual:  sdk.Garbage * (frames*5/4 + connections*connectionBytes),
-		Frames: sdk.Garbage * (largeFrames + largeFramesConnection*s.Connections),
+		Frames: sdk.Garbage * (largeFrames + largeFramesConnection*s.mostConnections()),
 		Replay: sdk.Garbage * replayBytes,
 	}
 }
@@ -38,7 +38,7 @@ const typedRowBytes = 512
 // twice as large: as keys, or encoded as statements when a table refuses some. A
 // large record can be there whole and as a row.
 func (s Settings) typedMemory() sdk.Memory {
-	m, connections := s.memory(), int64(s.Connections)
+	m, connections := s.memory(), int64(s.mostConnections())
 	rows := max(min(int64(s.MaxTxRows), int64(s.MaxTxBytes)/minRowBytes), int64(sdk.DefaultLimits.FrameRecords))
 	return sdk.Memory{
 		Usual:   m.Usual + sdk.Garbage*connections*rows*typedRowBytes,

@@ -27,7 +27,7 @@ type troubles struct {
 
 func newTroubles(set Settings) troubles {
 	t := troubles{prepare: trouble.New("prepare", set.RefusalPatience), tables: trouble.New("tables", set.RefusalPatience)}
-	for i := range set.Connections {
+	for i := range set.mostConnections() {
 		t.write = append(t.write, trouble.New(fmt.Sprint("write ", i), set.RefusalPatience))
 	}
 	return t

@@ -57,9 +57,10 @@ func ownServer(t *testing.T) *postgres.Server {
 
 // rig is a database and what a test does to it.
 type rig struct {
-	t   testing.TB
-	dsn string
-	set string // more settings, with a comma before each
+	t    testing.TB
+	dsn  string
+	set  string // more settings, with a comma before each
+	role sdk.Role
 }
 
 var databases atomic.Int64
@@ -172,7 +173,7 @@ func (r *rig) open(s *Sink) *session {
 
 func (r *rig) tryOpen(s *Sink) (*session, error) {
 	ses := &session{t: r.t, id: sessions.Add(1), moved: make(chan struct{}), outcomes: map[uint64][]sdk.Outcome{}}
-	w, err := s.Open(context.Background(), sdk.Session{ID: ses.id, Pipeline: "test", Owner: "test", Limits: sdk.DefaultLimits,
+	w, err := s.Open(context.Background(), sdk.Session{ID: ses.id, Pipeline: "test", Owner: "test", Role: r.role, Limits: sdk.DefaultLimits,
 		Report: func(rc sdk.Receipt) {
 			ses.change(func() { ses.outcomes[rc.Seq] = append(ses.outcomes[rc.Seq], rc.Outcomes...) })
 		},

@@ -19,7 +19,7 @@ type Settings struct {
 	Mode             string        `twg:"mode" doc:"append or upsert: write the typed rows of the pipeline's contracts; table may then have {topic} and {contract}" validate:"oneof=append|upsert"`
 	CreateTable      bool          `twg:"create_table" default:"true" doc:"create the table if it is missing"`
 	StoreSchema      string        `twg:"store_schema" default:"_twg" doc:"schema of the tables for coverage, cursors and epochs; created if it is missing" validate:"min=1,max=63"`
-	Connections      int           `twg:"connections" default:"1" doc:"connections that write at the same time; each stream always uses the same one" validate:"min=1,max=64"`
+	Connections      int           `twg:"connections" doc:"connections that write at the same time, each stream always on the same one; unset: up to four, by partitions and cores" validate:"min=1,max=64"`
 	MaxTxRows        int           `twg:"max_tx_rows" default:"10000" doc:"queued batches share a transaction up to this many rows" validate:"min=1"`
 	MaxTxBytes       sdk.ByteSize  `twg:"max_tx_bytes" default:"8MiB" doc:"queued batches share a transaction up to this size" validate:"min=1KiB"`
 	Linger           time.Duration `twg:"linger" default:"5ms" doc:"how long a transaction that is not full waits for more" validate:"min=0s,max=10s"`

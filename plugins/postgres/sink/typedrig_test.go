@@ -38,7 +38,7 @@ func newTypedRig(t *testing.T, mode string, statements ...string) *typedRig {
 // sub runs a subtest on a table of its own.
 func (r *typedRig) sub(name string, f func(*typedRig)) {
 	r.t.(*testing.T).Run(name, func(t *testing.T) {
-		f(&typedRig{&rig{t, r.dsn, r.set}, r.conn, r.mode, fmt.Sprint("t", databases.Add(1)), []sdk.Contract{orders()}})
+		f(&typedRig{&rig{t: t, dsn: r.dsn, set: r.set}, r.conn, r.mode, fmt.Sprint("t", databases.Add(1)), []sdk.Contract{orders()}})
 	})
 }
 

@@ -19,10 +19,23 @@ type writer struct {
 func newWriter(ctx context.Context, cfg *config, ses sdk.Session) (*writer, error) {
 	limits := sinkkit.Limits{Rows: int64(cfg.set.MaxTxRows), Bytes: int64(cfg.set.MaxTxBytes), Age: cfg.set.Linger}
 	w := &writer{sinkkit.NewBatcher(ses, limits, sinkkit.EpochFitsRole, checkName), pgstore.NewSession()}
+	workers, err := w.connect(ctx, cfg, max(cfg.set.Connections, 1))
+	switch {
+	case err != nil:
+		return nil, err
+	case cfg.set.Connections == 0 && ses.Role == sdk.RoleGating: // the others must not compete with it
+		w.RunUpTo(len(cfg.troubles.write), workers[0], w.hire(cfg))
+	default:
+		w.Run(workers...)
+	}
+	return w, nil
+}
+
+// connect opens n lanes or none.
+func (w *writer) connect(ctx context.Context, cfg *config, n int) (workers []sinkkit.Worker, _ error) {
 	var lanes []*lane
-	var workers []sinkkit.Worker
-	for i := range cfg.set.Connections {
-		o, err := cfg.within(ses.Limits.ConnectWithin).openToWrite(ctx)
+	for i := range n {
+		o, err := cfg.within(w.Session().Limits.ConnectWithin).openToWrite(ctx)
 		if err != nil {
 			for _, l := range lanes {
 				l.discard()
@@ -32,8 +45,20 @@ func newWriter(ctx context.Context, cfg *config, ses sdk.Session) (*writer, erro
 		l := newLane(w, cfg, o, cfg.troubles.write[i])
 		lanes, workers = append(lanes, l), append(workers, l.run)
 	}
-	w.Run(workers...)
-	return w, nil
+	return workers, nil
+}
+
+// hire returns the function that opens the lanes after the first.
+func (w *writer) hire(cfg *config) func(context.Context) sinkkit.Worker {
+	hired := 0
+	return func(ctx context.Context) sinkkit.Worker {
+		o := cfg.openExtra(ctx)
+		if o == nil {
+			return nil
+		}
+		hired++
+		return newLane(w, cfg, o, cfg.troubles.write[hired]).run
+	}
 }
 
 func checkName(p *sinkkit.Part) error {

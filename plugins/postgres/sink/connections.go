@@ -1,0 +1,39 @@
+package sink
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"runtime"
+
+	"github.com/twg-io/twg/plugins/postgres/pgdial"
+)
+
+const (
+	// mostByDefault bounds the memory, and the share of a server, that nobody asked for.
+	mostByDefault = 4
+	// leftToOthers is how many connections must stay free. The store, replays and
+	// other sinks cannot do without theirs.
+	leftToOthers = 16
+)
+
+// mostConnections is how many may write at once.
+func (s Settings) mostConnections() int {
+	return cmp.Or(s.Connections, min(runtime.GOMAXPROCS(0), mostByDefault))
+}
+
+// openExtra makes one attempt at a connection that the sink can do without.
+func (c *config) openExtra(ctx context.Context) *opened {
+	ctx, cancel := context.WithTimeout(ctx, c.set.ConnectTimeout)
+	defer cancel()
+	conn, err := c.dial.Extra(ctx, leftToOthers)
+	if err == nil {
+		o := &opened{conn: conn}
+		if err = c.prepare(ctx, o); err == nil {
+			return o
+		}
+		pgdial.Discard(conn)
+	}
+	slog.Debug("writing without another connection", "reason", err)
+	return nil
+}

@@ -1,0 +1,67 @@
+package sinkkit
+
+import (
+	"context"
+
+	"github.com/twg-io/twg/sdk"
+)
+
+// growth holds the places of workers that have not been hired yet.
+type growth struct {
+	hire   func(context.Context) Worker
+	places []chan Worker
+}
+
+// RunUpTo is Run for a sink whose workers are costly. It begins with first. Write
+// calls hire for each new partition number, until there are most workers or hire
+// returns nil. Streams with the same number, such as a file and its successor, share
+// a worker and so keep their order.
+func (w *Batcher) RunUpTo(most int, first Worker, hire func(context.Context) Worker) {
+	w.growth = &growth{hire: hire}
+	workers := []Worker{first}
+	for range most - 1 {
+		place := make(chan Worker)
+		w.growth.places, workers = append(w.growth.places, place), append(workers, standIn(place))
+	}
+	w.Run(workers...)
+	w.working = 1
+}
+
+// standIn waits for a worker to take its place.
+func standIn(place <-chan Worker) Worker {
+	return func(ctx context.Context, q *Queue) error {
+		select {
+		case work := <-place:
+			return work(ctx, q)
+		case <-q.ended:
+			return nil
+		}
+	}
+}
+
+// workerFor gives new streams to the workers in turn.
+func (w *Batcher) workerFor(ctx context.Context, s sdk.Stream) int {
+	if w.growth != nil {
+		s = sdk.Stream{Partition: s.Partition}
+	}
+	if _, known := w.workerOf[s]; !known {
+		if len(w.workerOf) == w.working && w.working < len(w.queues) {
+			w.grow(ctx)
+		}
+		w.workerOf[s] = len(w.workerOf) % w.working
+	}
+	return w.workerOf[s]
+}
+
+func (w *Batcher) grow(ctx context.Context) {
+	work, q := w.growth.hire(ctx), w.queues[w.working]
+	if work == nil {
+		return
+	}
+	select {
+	case w.growth.places[w.working-1] <- work:
+		w.working++
+	case <-q.ended:
+		_ = work(ctx, q) // it has no jobs, and only releases what it holds
+	}
+}
