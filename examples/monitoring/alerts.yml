@@ -126,3 +126,15 @@ groups:
         annotations:
           summary: "Secondary {{ $labels.sink }} of pipeline {{ $labels.pipeline }} refuses records"
           description: twg status names them; twg recover --retry-rejected sends them again.
+
+      - alert: TwgRecordsRefused
+        expr: |
+          sum by (pipeline, sink, contract, reason) (rate(twg_refused_records_total[15m]))
+            / ignoring (reason) group_left
+          sum by (pipeline, sink, contract) (rate(twg_typed_records_total[15m])) > 0.01
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "Pipeline {{ $labels.pipeline }} refuses {{ $value | humanizePercentage }} of {{ $labels.contract }}, reason {{ $labels.reason }}"
+          description: twg refused list names them; twg refused retry sends them again once the contract is mended.

@@ -41,6 +41,7 @@ tests:
       - {eval_time: 80m, alertname: TwgRecoveryBacklogGrows, exp_alerts: []}
       - {eval_time: 80m, alertname: TwgUnrecoverable, exp_alerts: []}
       - {eval_time: 80m, alertname: TwgRecordsSetAside, exp_alerts: []}
+      - {eval_time: 80m, alertname: TwgRecordsRefused, exp_alerts: []}
 
   - name: a host in the group has nothing to read, another has
     interval: 1m
@@ -125,6 +126,14 @@ tests:
         values: '7x90'
       - series: 'twg_lane_set_aside_rows_total{instance="a",pipeline="p",sink="s"}'
         values: '0+1x90'
+      - series: 'twg_typed_records_total{instance="a",pipeline="p",sink="s",contract="c",outcome="clean"}'
+        values: '0+949x90'
+      - series: 'twg_typed_records_total{instance="a",pipeline="p",sink="s",contract="c",outcome="refused"}'
+        values: '0+51x90'
+      - series: 'twg_refused_records_total{instance="a",pipeline="p",sink="s",contract="c",reason="dq"}'
+        values: '0+50x90'
+      - series: 'twg_refused_records_total{instance="a",pipeline="p",sink="s",contract="c",reason="decode"}'
+        values: '0+1x90'
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 80m
@@ -143,3 +152,4 @@ tests:
           - {labels: '{alertname="TwgRecoveryBacklogGrows"}', value: 1}
           - {labels: '{alertname="TwgUnrecoverable"}', value: 1}
           - {labels: '{alertname="TwgRecordsSetAside"}', value: 1}
+          - {labels: '{alertname="TwgRecordsRefused"}', value: 1}

@@ -103,6 +103,9 @@ func (m *Model) pipeline(p *view.Pipeline) []string {
 		l := &p.Lanes[i]
 		out = append(out, named("lane", clean(l.Name)+" · "+strings.Join(append(laneParts(l), answers(l)...), " · ")))
 	}
+	for _, t := range p.Tables {
+		out = append(out, named("table", strings.Join(outcomes(t), " · ")))
+	}
 	out = append(out, plugins(p.Plugins)...)
 	return append(out, streams(p.Streams)...)
 }

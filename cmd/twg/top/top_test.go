@@ -62,6 +62,7 @@ func at(seconds int) Look {
 				},
 				Lanes: []view.Lane{{Name: "lake", Live: true, Recovers: true, Open: true, Delivered: 800, ShedRows: 150, Latency: view.Histogram{Bounds: []float64{.1, 1}, Counts: []uint64{7, 1, 0}, Sum: 1}, SetAside: 5, GivenUp: 6,
 					Looked: now, Unclaimed: 1, BacklogWindows: 2, BacklogPositions: 195, Rebuilt: 44, Unrecoverable: 11}},
+				Tables:  []view.Table{{Sink: "db", Contract: "orders", Clean: 900, Refused: 7, Refusals: []view.Refusal{{Reason: "decode", Records: 2}, {Reason: "dq", Rule: "paid", Records: 5}}}},
 				Plugins: []view.Plugin{{Name: "kafka-source", Part: "source", PID: 7, Restarts: 2}, {Name: "postgres", Part: "sink db", PID: 8}, {Name: "parquet", Part: "sink lake"}},
 				Flow: &view.Flow{BudgetBytes: 128 << 20, Granted: 64 << 20, Used: 12 << 20, Saturation: .375, LimitBytes: 32 << 20, Expansion: 2.5, WarmUp: true,
 					Fill: .08, Paused: true, WriteFailures: 3,
