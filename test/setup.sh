@@ -2,9 +2,12 @@
 # Installs what the tests need besides Go, where it is missing: Python that can make a
 # virtual environment, which takes pip; a C compiler, without which there is no
 # race detector; for a real Kafka Java 17 and Maven; a real PostgreSQL and PgBouncer.
+# Arguments name further programs, each from the package of its name.
 set -euo pipefail
+more=$*
 
 missing() {
+  for program in $more; do command -v "$program" >/dev/null || echo "$program"; done
   python3 -c 'import ensurepip, venv' 2>/dev/null || echo python3 python3-venv
   echo '#include <stdlib.h>' | $(go env CC) -E - >/dev/null 2>&1 || echo gcc libc6-dev
   java_is_new || newest_jre

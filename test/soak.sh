@@ -23,7 +23,7 @@ race() { go test -race -short ./host/contract ./host/contract/{registry,sample,s
 world() { GOGC=400 go test ./host/pipeline -run 'World$' -steps 1000000 -seed "${SEED:-0}" -timeout 60m; }
 mutants() { test/mutants.sh all; }
 
-test/setup.sh
+test/setup.sh chromium
 step kills_typed_secondaries
 step kills_postgres
 step mutants

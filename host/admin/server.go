@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/twg-io/twg/host/admin/health"
+	"github.com/twg-io/twg/host/admin/page"
 	"github.com/twg-io/twg/host/admin/view"
 )
 
@@ -21,7 +22,7 @@ type Config struct {
 	// Network is tcp or unix. A unix socket is for its owner alone; on tcp any
 	// address but a loopback one needs a Token.
 	Network, Address string
-	// Token, if set, is required on every request.
+	// Token, if set, is required on every request for data.
 	Token  string
 	Limits health.Limits
 	// Host returns the current snapshot. It must be fast and safe for concurrent use.
@@ -55,7 +56,7 @@ func Listen(ctx context.Context, cfg Config) (*Server, error) {
 	}
 	s := &Server{cfg: cfg, listen: newLimitListener(l, maxConns), remove: remove}
 	s.http = &http.Server{
-		Handler:           s.handler(),
+		Handler:           page.Before(s.handler()),
 		ReadHeaderTimeout: readTimeout, ReadTimeout: readTimeout, WriteTimeout: writeTimeout, IdleTimeout: idleTimeout,
 		MaxHeaderBytes: maxHeader,
 		ErrorLog:       slog.NewLogLogger(cfg.Logger.Handler(), slog.LevelDebug),

@@ -253,3 +253,17 @@ func TestLargeHeaderIsRefused(t *testing.T) {
 		t.Errorf("%d", resp.StatusCode)
 	}
 }
+
+func TestOnlyThePageNeedsNoToken(t *testing.T) {
+	s := serve(t, Config{Network: "tcp", Address: "127.0.0.1:0", Token: token})
+	const browser, java = "text/html,application/xhtml+xml,*/*;q=0.8", "text/html, image/gif, */*; q=.2"
+	for _, c := range []struct {
+		path, accept string
+		want         int
+	}{{"/", browser, 200}, {"/", java, 401}, {"/status", browser, 401}} {
+		code, body := get(t, http.DefaultClient, "http://"+s.Addr()+c.path, func(r *http.Request) { r.Header.Set("Accept", c.accept) })
+		if code != c.want || strings.HasPrefix(body, "<!doctype html>") != (c.want == 200) {
+			t.Errorf("%+v: %d %.40s", c, code, body)
+		}
+	}
+}
