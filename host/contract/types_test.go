@@ -40,6 +40,7 @@ var valuesByColumn = map[string]string{
 		0.1 -> 0.1
 		-0.0 -> -0
 		9007199254740993 -> !rounded
+		9007199254740993.0 -> !rounded
 		12345678901234567000 -> 12345678901234567000
 		1e999 -> !out of range
 		1e-999 -> !out of range
@@ -50,6 +51,7 @@ var valuesByColumn = map[string]string{
 	"float32": `
 		0.1 -> 0.1
 		16777217 -> !rounded
+		16777217.00 -> !rounded
 		1e39 -> !out of range`,
 	"decimal(5,2)": `
 		-999.99 -> -999.99

@@ -29,7 +29,7 @@ func (b *Buffer) float(v value.Value) (float64, error) {
 		return b.nearest(v, v.Text())
 	}
 	if number := b.number(v); number != nil {
-		return b.nearest(v, number.Text())
+		return b.nearest(v, withoutZeroFraction(number.Text()))
 	}
 	if spells(v, "nan", "inf", "+inf", "-inf", "infinity", "+infinity", "-infinity") {
 		return strconv.ParseFloat(word(v), 64)
@@ -50,6 +50,13 @@ func (b *Buffer) nearest(v value.Value, text string) (float64, error) {
 		return 0, b.inexact(v, errRounded)
 	}
 	return f, nil
+}
+
+func withoutZeroFraction(number string) string {
+	if whole, fraction, _ := strings.Cut(number, "."); strings.Trim(fraction, "0") == "" {
+		return whole
+	}
+	return number
 }
 
 func isZero(number string) bool {

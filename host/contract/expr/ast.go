@@ -40,6 +40,9 @@ func widenNull(e ast.Expr) {
 // knows nothing of the decimal on its right.
 func askTheDecimal(tree *ast.AST, e ast.Expr) {
 	name, args := e.AsCall().FunctionName(), e.AsCall().Args()
+	if name == operators.In && seeksDecimal(tree.GetType(args[0].ID()), tree.GetType(args[1].ID())) {
+		tree.SetReference(e.ID(), ast.NewFunctionReference(decimalIn))
+	}
 	if len(args) != 2 || !tree.GetType(args[1].ID()).IsExactType(decimalType) {
 		return
 	}
@@ -48,6 +51,10 @@ func askTheDecimal(tree *ast.AST, e ast.Expr) {
 	} else if ids := tree.GetOverloadIDs(e.ID()); len(ids) > 1 && strings.HasSuffix(ids[0], name+"decimal") {
 		tree.SetReference(e.ID(), ast.NewFunctionReference(ids[0]))
 	}
+}
+
+func seeksDecimal(v, in *types.Type) bool {
+	return in.Kind() == types.ListKind && (v.IsExactType(decimalType) || in.Parameters()[0].IsExactType(decimalType))
 }
 
 // multipliesWork reports whether an expression can do more than pass over its

@@ -80,7 +80,10 @@ func Of(v value.Value) Val {
 		if n, ok := v.Int(); ok {
 			return types.Int(n)
 		}
-		return double(v.Text())
+		if v.Kind() == value.Float {
+			return double(v.Text())
+		}
+		return number(v.Text())
 	case value.String, value.UUID:
 		return types.String(strings.Clone(v.Spelling()))
 	case value.Bytes:
@@ -95,6 +98,19 @@ func Of(v value.Value) Val {
 		return &object{v: v}
 	}
 	return types.NullValue
+}
+
+// number is a double if that is spelled with the same digits, and otherwise a decimal.
+func number(text string) Val {
+	const surelyKept = 15
+	near := double(text)
+	if len(text) <= surelyKept && !strings.ContainsAny(text, "eE") {
+		return near
+	}
+	if exact := parseDecimal(text); exact.Equal(near) != types.True {
+		return exact
+	}
+	return near
 }
 
 func double(number string) Val {

@@ -7,10 +7,13 @@ import (
 	"cel.dev/cel-go/common/decls"
 	"cel.dev/cel-go/common/operators"
 	"cel.dev/cel-go/common/types"
+	"cel.dev/cel-go/common/types/traits"
 )
 
 func decimalFunctions() []cel.EnvOption {
 	return append(conversions(),
+		cel.Function("decimal", cel.Overload("decimal_to_decimal", []*cel.Type{decimalType}, decimalType, cel.UnaryBinding(toDecimal))),
+		cel.Function("@decimal_in", cel.Overload(decimalIn, []*cel.Type{cel.DynType, cel.ListType(cel.DynType)}, cel.BoolType, cel.BinaryBinding(inList))),
 		cel.Function(operators.Negate, cel.Overload("negate_decimal", []*cel.Type{decimalType}, decimalType)),
 		cel.Function("round", cel.Overload("round_decimal", []*cel.Type{decimalType, cel.IntType}, decimalType, cel.BinaryBinding(round))),
 		operator(operators.Add, decimalType, decimal.Add),
@@ -20,6 +23,18 @@ func decimalFunctions() []cel.EnvOption {
 		comparison(operators.Less, -1, -1), comparison(operators.LessEquals, -1, 0),
 		comparison(operators.Greater, 1, 1), comparison(operators.GreaterEquals, 0, 1),
 	)
+}
+
+// decimalIn replaces CEL's "in", which looks constants up in a set that no decimal is in.
+const decimalIn = "decimal_in_list"
+
+func inList(v, list Val) Val {
+	for it := list.(traits.Lister).Iterator(); it.HasNext() == types.True; {
+		if element := it.Next(); v.Equal(element) == types.True || element.Equal(v) == types.True {
+			return types.True
+		}
+	}
+	return types.False
 }
 
 func conversions() (out []cel.EnvOption) {

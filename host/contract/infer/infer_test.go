@@ -53,6 +53,7 @@ const withSchema = `{"schema":{"type":"struct","fields":[{"field":"after","type"
 
 var guesses = []struct{ header, records, want, remark string }{
 	{"where", "10115\n01067", "where string", `leading zero of "01067"`},
+	{"code", "1E5\n12E3", "code string", "may be a code"},
 	{"ZIP Code", "10115", "zip_code string /ZIP Code", "can begin with a zero"},
 	{"n,ok,x", "1,true,\n2,false,1.5", "n int64; ok bool; x float64 null", ""},
 	{"n", "1\n2\nN/A", "n string", `"N/A" is not a plain number`},

@@ -51,7 +51,7 @@ func proposeForText(name string, values []value.Value) []choice {
 
 func spelledTypes(name string, values []value.Value) []choice {
 	switch untyped := all(values, value.Value.Untyped); {
-	case all(values, isNumber) && !codeName.MatchString(name) && (untyped || moneyName.MatchString(name)):
+	case all(values, isNumber) && !slices.ContainsFunc(values, likeCode) && !codeName.MatchString(name) && (untyped || moneyName.MatchString(name)):
 		return proposeForNumbers(name, values)
 	case untyped && floatsWithNaN(values):
 		return []choice{withNaN}
@@ -81,6 +81,8 @@ func whyText(name string, values []value.Value) string {
 		return "Text, because such codes can begin with a zero."
 	case all(values, isNumber) && !values[0].Untyped():
 		return "Numbers in quotes, kept as text. A numeric type would take them too."
+	case all(values, isNumber) && slices.ContainsFunc(values, likeCode):
+		return "Text, because digits around an E may be a code. A numeric type would read an exponent."
 	case all(values, isNumber):
 		return "Text, because no numeric type holds all of these numbers exactly."
 	case all(values, likeTimestamp) && slices.ContainsFunc(values, likeZoneless) && !all(values, likeZoneless):
@@ -92,6 +94,8 @@ func whyText(name string, values []value.Value) string {
 	}
 	return ""
 }
+
+var likeCode = like(`^\d+[eE]\d+$`)
 
 var likeAddress = like(`^\d+(\.\d+){3}$`)
 
