@@ -102,7 +102,7 @@ func (k *killer) hasWritten(ctx context.Context, within time.Duration) bool {
 
 // succeed starts a host in the place of old, whose sink stands still, and waits
 // until every stream that it has acquired moves on. No transaction of old may be
-// left then.
+// left on them.
 func (k *killer) succeed(ctx context.Context, old *hostProcess) error {
 	begun := time.Now()
 	written, err := k.watch.lastWritten(ctx)

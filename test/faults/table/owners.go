@@ -66,10 +66,13 @@ func (r *Reader) Acquired(ctx context.Context, name string) (out []int32, err er
 // Transactions counts those that are open, of connections with an
 // application_name, and those of them that are in a COPY and have written rows.
 // Those that wait for their client are not open: the server ends them soon. A
-// secondary's do not count: nobody gates by it.
+// secondary's do not count: nobody gates by it. Nor is one open whose connection
+// writes only streams that its host still owns.
 func (r *Reader) Transactions(ctx context.Context, name string) (open, copying int, err error) {
 	err = r.with(ctx, func(c *pgx.Conn) error {
-		return c.QueryRow(ctx, `select count(xact_start) filter (where state not like 'idle in transaction%'), count(backend_xid) filter (where query like '%copy %from stdin%')
+		return c.QueryRow(ctx, `select count(xact_start) filter (where state not like 'idle in transaction%' and pid not in (
+				select b.pid from _twg.backends b join faults.acquired a using (stream) group by b.pid having bool_and(a.host = $1))),
+			count(backend_xid) filter (where query like '%copy %from stdin%')
 			from pg_stat_activity where application_name = $1 and query not like '%' || $2 || '%'`, name, copyTable).Scan(&open, &copying)
 	})
 	return open, copying, err
