@@ -70,7 +70,7 @@ func (r *Worker) All(ctx context.Context) (windows int, err error) {
 			return windows, err
 		case n > 0:
 			began = time.Now()
-		case b.Positions == 0 && (b.Windows == 0 || overdue):
+		case b.Positions == 0 && (b.Windows <= len(r.claimed) || overdue): // no other host holds one
 			return windows, nil
 		case overdue:
 			return windows, fmt.Errorf("%d positions of lane %s are still missing", b.Positions, r.cfg.Lane)
