@@ -69,8 +69,12 @@ func options(cfg Config) []kgo.Opt {
 	}
 }
 
+// transactionTimeout outlasts the broker's restart on a busy machine. The broker would
+// otherwise abort the open transaction and fence the producer.
+const transactionTimeout = 10 * time.Minute
+
 func openTransactional(cfg Config) (*kgo.Client, error) {
-	txn, err := kgo.NewClient(append(options(cfg), kgo.TransactionalID("faults"))...)
+	txn, err := kgo.NewClient(append(options(cfg), kgo.TransactionalID("faults"), kgo.TransactionTimeout(transactionTimeout))...)
 	if err != nil {
 		return nil, fmt.Errorf("open transactional producer: %w", err)
 	}
