@@ -33,7 +33,6 @@ func (l *Lane) recordLoop(ctx context.Context) {
 		if err := l.Settle(ctx); err != nil {
 			fails++
 			l.log.Warn("the lane's coverage was not recorded; trying again", "error", err)
-			wake(l.wakeRecorder)
 			continue
 		}
 		fails = 0
@@ -104,6 +103,7 @@ func (l *Lane) putBack(recs []sdk.CoverageRecord) {
 		st := l.stream(r.Stream)
 		st.held, st.aside = append(st.held, r.Held...), append(st.aside, r.SetAside...)
 	}
+	wake(l.wakeRecorder)
 }
 
 func (l *Lane) noteRecorded(recs []sdk.CoverageRecord) {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/twg-io/twg/host/ackgate"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -84,4 +85,11 @@ func (p *Pipeline) onRunEnded(st *stream) {
 	st.load = nil
 	p.out.dropRun(st.run)
 	p.secondaries.dropStream(st.key)
+}
+
+// onCommitted also advances the lanes, since a frontier can move without a receipt:
+// when the last run that its batch waited for ends.
+func (p *Pipeline) onCommitted(c ackgate.Committable) {
+	p.assigned.noteCommit(c)
+	p.secondaries.advance(c.Stream(), c.Mark().Run, p.assigned)
 }

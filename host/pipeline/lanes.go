@@ -107,10 +107,17 @@ func (sec *secondaries) offer(it *item, outcomes []sdk.Outcome, runs runProgress
 			it.frame.refs.Add(1)
 			l.Offer(&sdk.Batch{Frame: it.batch.Frame, IDs: it.batch.IDs, Spans: spans, Free: it.frame.release}, rows)
 		}
-		for _, s := range spans {
-			if frontier, ok := runs.frontier(s.Run); ok {
-				l.Advance(s.Stream, frontier)
-			}
+	}
+	for _, s := range it.batch.Spans { // a receipt that completes a batch moves all of its streams
+		sec.advance(s.Stream, s.Run, runs)
+	}
+}
+
+// advance tells the lanes a run's frontier. All that is durable must have been offered.
+func (sec *secondaries) advance(s sdk.Stream, run uint64, runs runProgress) {
+	if frontier, ok := runs.frontier(run); ok {
+		for _, l := range sec.lanes {
+			l.Advance(s, frontier)
 		}
 	}
 }

@@ -36,7 +36,7 @@ func New(cfg Config) *Pipeline {
 		stopSink: make(chan struct{}), sinkDone: make(chan struct{}), done: make(chan struct{}),
 	}
 	p.out = newOutbound(e, p.health.budget)
-	p.commits = newCommitter(e, p.gate, func(c ackgate.Committable) { p.assigned.noteCommit(c) })
+	p.commits = newCommitter(e, p.gate, p.onCommitted)
 	p.assigned = newAssignments(e, p.gate, p.commits, p.secondaries, assignmentHooks{
 		source: p.in.current, runStarted: p.onRunStarted, runEnded: p.onRunEnded,
 	})
