@@ -26,6 +26,7 @@ type host struct {
 	changed  chan struct{}
 	reader   sdk.Reader
 	credit   int64
+	gaveUp   int // waits for credit that were cancelled
 	waiting  int // WaitCredit calls that found none
 	lastRun  uint64
 	run      sdk.Start
@@ -135,6 +136,7 @@ func (h *host) WaitCredit(ctx context.Context) (int64, error) {
 		select {
 		case <-changed:
 		case <-ctx.Done():
+			h.set(func() { h.gaveUp++ })
 			return 0, ctx.Err()
 		}
 	}

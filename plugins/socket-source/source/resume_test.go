@@ -106,6 +106,7 @@ func TestNewestSpeaks(t *testing.T) {
 	c.expect("RESUME s 0")
 	c.send("OK 0\none\ntwo again\n")
 	old.expectEnd()
+	h.until("the old peer giving up", func() bool { return h.gaveUp > 0 })
 	h.set(func() { h.credit = 1 << 40 })
 	h.await("one", "two again")
 }
