@@ -13,7 +13,7 @@ import (
 // takeOverWithin is how long the successor of a sink that stands still in the
 // middle of a COPY may take until it commits. It is far less than any timeout
 // of the database's that could come to its help: there is none.
-const takeOverWithin = 30 * time.Second
+const takeOverWithin = 90 * time.Second
 
 // midCopy puts a sink to sleep when it has sent the rows of a COPY and not the
 // end of it, so that the database holds their keys for a transaction that
