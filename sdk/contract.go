@@ -14,6 +14,9 @@ type Contract struct {
 	EventTime string `json:"event_time,omitempty"`
 	// Topics are those known to use the contract. A pattern can bring more.
 	Topics []string `json:"topics,omitempty"`
+	// Indivisible says that a row may sum up its whole span. A sink that holds only some
+	// of a span's records writes nothing of it, and answers Retryable.
+	Indivisible bool `json:"indivisible,omitempty"`
 }
 
 // Column is a column of a contract, or a field of a struct.

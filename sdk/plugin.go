@@ -138,6 +138,8 @@ type Capabilities struct {
 	// WholeFrames asks for Typed.Whole in every batch. It is for a sink that cannot
 	// take back the other rows of a span when its table refuses one.
 	WholeFrames bool
+	// ReadsTables: a typed sink can read its rows back (TableReader).
+	ReadsTables bool
 	// MaxBatchBytes bounds one batch's frame; zero: the transport's limit.
 	MaxBatchBytes int64
 	// HoldsUntilClose: receipts come when a file, not a batch, is complete;

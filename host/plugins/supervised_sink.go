@@ -64,6 +64,15 @@ func (p supervisedSink) ListRefused(ctx context.Context, q sdk.RefusedQuery, f f
 	return proc.explain(proc.Sink(p.s.caps).(sdk.RefusedLister).ListRefused(ctx, q, f))
 }
 
+// ReadTable forwards to the current process. It requires reads_tables.
+func (p supervisedSink) ReadTable(ctx context.Context, q sdk.TableQuery, f func([]string) error) error {
+	proc, err := p.s.awaitProcess(ctx)
+	if err != nil {
+		return err
+	}
+	return proc.explain(proc.Sink(p.s.caps).(sdk.TableReader).ReadTable(ctx, q, f))
+}
+
 // Held forwards to the current process. It requires own_coverage.
 func (p supervisedSink) Held(ctx context.Context, streams []sdk.Stream) ([]sdk.StreamCoverage, error) {
 	proc, err := p.s.awaitProcess(ctx)

@@ -1425,6 +1425,8 @@ type Capabilities struct {
 	RefusedIn string `protobuf:"bytes,30,opt,name=refused_in,json=refusedIn,proto3" json:"refused_in,omitempty"`
 	// Of a typed sink: every batch is to be whole.
 	WholeFrames bool `protobuf:"varint,31,opt,name=whole_frames,json=wholeFrames,proto3" json:"whole_frames,omitempty"`
+	// Of a typed sink: it serves ReadTable.
+	ReadsTables bool `protobuf:"varint,33,opt,name=reads_tables,json=readsTables,proto3" json:"reads_tables,omitempty"`
 	// For people: how the sink's target behaves.
 	Notes []string `protobuf:"bytes,32,rep,name=notes,proto3" json:"notes,omitempty"`
 	// With feature "roles": the store keeps windows and the lanes besides raw.
@@ -1637,6 +1639,13 @@ func (x *Capabilities) GetRefusedIn() string {
 func (x *Capabilities) GetWholeFrames() bool {
 	if x != nil {
 		return x.WholeFrames
+	}
+	return false
+}
+
+func (x *Capabilities) GetReadsTables() bool {
+	if x != nil {
+		return x.ReadsTables
 	}
 	return false
 }
@@ -5381,6 +5390,120 @@ func (x *Refusal) GetDetail() []byte {
 	return nil
 }
 
+type ReadTableRequest struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Contract string                 `protobuf:"bytes,1,opt,name=contract,proto3" json:"contract,omitempty"`
+	Columns  []string               `protobuf:"bytes,2,rep,name=columns,proto3" json:"columns,omitempty"`
+	// Rows may be left out in which this column is null, or whose event time is earlier.
+	NotNull       string `protobuf:"bytes,3,opt,name=not_null,json=notNull,proto3" json:"not_null,omitempty"`
+	SinceUs       int64  `protobuf:"varint,4,opt,name=since_us,json=sinceUs,proto3" json:"since_us,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReadTableRequest) Reset() {
+	*x = ReadTableRequest{}
+	mi := &file_twg_v1_twg_proto_msgTypes[60]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReadTableRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReadTableRequest) ProtoMessage() {}
+
+func (x *ReadTableRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_twg_v1_twg_proto_msgTypes[60]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReadTableRequest.ProtoReflect.Descriptor instead.
+func (*ReadTableRequest) Descriptor() ([]byte, []int) {
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{60}
+}
+
+func (x *ReadTableRequest) GetContract() string {
+	if x != nil {
+		return x.Contract
+	}
+	return ""
+}
+
+func (x *ReadTableRequest) GetColumns() []string {
+	if x != nil {
+		return x.Columns
+	}
+	return nil
+}
+
+func (x *ReadTableRequest) GetNotNull() string {
+	if x != nil {
+		return x.NotNull
+	}
+	return ""
+}
+
+func (x *ReadTableRequest) GetSinceUs() int64 {
+	if x != nil {
+		return x.SinceUs
+	}
+	return 0
+}
+
+// Whole rows, one after the other. Null is "", a timestamp its microseconds since 1970.
+type TableValues struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Values        []string               `protobuf:"bytes,1,rep,name=values,proto3" json:"values,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TableValues) Reset() {
+	*x = TableValues{}
+	mi := &file_twg_v1_twg_proto_msgTypes[61]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TableValues) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TableValues) ProtoMessage() {}
+
+func (x *TableValues) ProtoReflect() protoreflect.Message {
+	mi := &file_twg_v1_twg_proto_msgTypes[61]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TableValues.ProtoReflect.Descriptor instead.
+func (*TableValues) Descriptor() ([]byte, []int) {
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{61}
+}
+
+func (x *TableValues) GetValues() []string {
+	if x != nil {
+		return x.Values
+	}
+	return nil
+}
+
 // An empty field matches all.
 type ListRefusedRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -5396,7 +5519,7 @@ type ListRefusedRequest struct {
 
 func (x *ListRefusedRequest) Reset() {
 	*x = ListRefusedRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[60]
+	mi := &file_twg_v1_twg_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5408,7 +5531,7 @@ func (x *ListRefusedRequest) String() string {
 func (*ListRefusedRequest) ProtoMessage() {}
 
 func (x *ListRefusedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[60]
+	mi := &file_twg_v1_twg_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5421,7 +5544,7 @@ func (x *ListRefusedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRefusedRequest.ProtoReflect.Descriptor instead.
 func (*ListRefusedRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{60}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *ListRefusedRequest) GetId() []byte {
@@ -5483,7 +5606,7 @@ type RefusedRecord struct {
 
 func (x *RefusedRecord) Reset() {
 	*x = RefusedRecord{}
-	mi := &file_twg_v1_twg_proto_msgTypes[61]
+	mi := &file_twg_v1_twg_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5495,7 +5618,7 @@ func (x *RefusedRecord) String() string {
 func (*RefusedRecord) ProtoMessage() {}
 
 func (x *RefusedRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[61]
+	mi := &file_twg_v1_twg_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5508,7 +5631,7 @@ func (x *RefusedRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RefusedRecord.ProtoReflect.Descriptor instead.
 func (*RefusedRecord) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{61}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *RefusedRecord) GetId() []byte {
@@ -5577,7 +5700,7 @@ type RowRange struct {
 
 func (x *RowRange) Reset() {
 	*x = RowRange{}
-	mi := &file_twg_v1_twg_proto_msgTypes[62]
+	mi := &file_twg_v1_twg_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5589,7 +5712,7 @@ func (x *RowRange) String() string {
 func (*RowRange) ProtoMessage() {}
 
 func (x *RowRange) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[62]
+	mi := &file_twg_v1_twg_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5602,7 +5725,7 @@ func (x *RowRange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RowRange.ProtoReflect.Descriptor instead.
 func (*RowRange) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{62}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *RowRange) GetFrom() uint32 {
@@ -5628,7 +5751,7 @@ type Flush struct {
 
 func (x *Flush) Reset() {
 	*x = Flush{}
-	mi := &file_twg_v1_twg_proto_msgTypes[63]
+	mi := &file_twg_v1_twg_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5640,7 +5763,7 @@ func (x *Flush) String() string {
 func (*Flush) ProtoMessage() {}
 
 func (x *Flush) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[63]
+	mi := &file_twg_v1_twg_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5653,7 +5776,7 @@ func (x *Flush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Flush.ProtoReflect.Descriptor instead.
 func (*Flush) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{63}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Flush) GetSeq() uint64 {
@@ -5675,7 +5798,7 @@ type Flushed struct {
 
 func (x *Flushed) Reset() {
 	*x = Flushed{}
-	mi := &file_twg_v1_twg_proto_msgTypes[64]
+	mi := &file_twg_v1_twg_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5687,7 +5810,7 @@ func (x *Flushed) String() string {
 func (*Flushed) ProtoMessage() {}
 
 func (x *Flushed) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[64]
+	mi := &file_twg_v1_twg_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5700,7 +5823,7 @@ func (x *Flushed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Flushed.ProtoReflect.Descriptor instead.
 func (*Flushed) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{64}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Flushed) GetSession() uint64 {
@@ -5728,7 +5851,7 @@ type Receipt struct {
 
 func (x *Receipt) Reset() {
 	*x = Receipt{}
-	mi := &file_twg_v1_twg_proto_msgTypes[65]
+	mi := &file_twg_v1_twg_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5740,7 +5863,7 @@ func (x *Receipt) String() string {
 func (*Receipt) ProtoMessage() {}
 
 func (x *Receipt) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[65]
+	mi := &file_twg_v1_twg_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5753,7 +5876,7 @@ func (x *Receipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipt.ProtoReflect.Descriptor instead.
 func (*Receipt) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{65}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Receipt) GetSession() uint64 {
@@ -5796,7 +5919,7 @@ type Outcome struct {
 
 func (x *Outcome) Reset() {
 	*x = Outcome{}
-	mi := &file_twg_v1_twg_proto_msgTypes[66]
+	mi := &file_twg_v1_twg_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5808,7 +5931,7 @@ func (x *Outcome) String() string {
 func (*Outcome) ProtoMessage() {}
 
 func (x *Outcome) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[66]
+	mi := &file_twg_v1_twg_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5821,7 +5944,7 @@ func (x *Outcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outcome.ProtoReflect.Descriptor instead.
 func (*Outcome) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{66}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Outcome) GetSpan() uint32 {
@@ -5884,7 +6007,7 @@ type RejectedRow struct {
 
 func (x *RejectedRow) Reset() {
 	*x = RejectedRow{}
-	mi := &file_twg_v1_twg_proto_msgTypes[67]
+	mi := &file_twg_v1_twg_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5896,7 +6019,7 @@ func (x *RejectedRow) String() string {
 func (*RejectedRow) ProtoMessage() {}
 
 func (x *RejectedRow) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[67]
+	mi := &file_twg_v1_twg_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5909,7 +6032,7 @@ func (x *RejectedRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RejectedRow.ProtoReflect.Descriptor instead.
 func (*RejectedRow) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{67}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *RejectedRow) GetPosition() int64 {
@@ -5945,7 +6068,7 @@ type ReplayRequest struct {
 
 func (x *ReplayRequest) Reset() {
 	*x = ReplayRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[68]
+	mi := &file_twg_v1_twg_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5957,7 +6080,7 @@ func (x *ReplayRequest) String() string {
 func (*ReplayRequest) ProtoMessage() {}
 
 func (x *ReplayRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[68]
+	mi := &file_twg_v1_twg_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5970,7 +6093,7 @@ func (x *ReplayRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayRequest.ProtoReflect.Descriptor instead.
 func (*ReplayRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{68}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *ReplayRequest) GetStream() *Stream {
@@ -6015,7 +6138,7 @@ type ReplayEvent struct {
 
 func (x *ReplayEvent) Reset() {
 	*x = ReplayEvent{}
-	mi := &file_twg_v1_twg_proto_msgTypes[69]
+	mi := &file_twg_v1_twg_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6027,7 +6150,7 @@ func (x *ReplayEvent) String() string {
 func (*ReplayEvent) ProtoMessage() {}
 
 func (x *ReplayEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[69]
+	mi := &file_twg_v1_twg_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6040,7 +6163,7 @@ func (x *ReplayEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayEvent.ProtoReflect.Descriptor instead.
 func (*ReplayEvent) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{69}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *ReplayEvent) GetMsg() isReplayEvent_Msg {
@@ -6110,7 +6233,7 @@ type ReplayBatch struct {
 
 func (x *ReplayBatch) Reset() {
 	*x = ReplayBatch{}
-	mi := &file_twg_v1_twg_proto_msgTypes[70]
+	mi := &file_twg_v1_twg_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6122,7 +6245,7 @@ func (x *ReplayBatch) String() string {
 func (*ReplayBatch) ProtoMessage() {}
 
 func (x *ReplayBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[70]
+	mi := &file_twg_v1_twg_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6135,7 +6258,7 @@ func (x *ReplayBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayBatch.ProtoReflect.Descriptor instead.
 func (*ReplayBatch) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{70}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *ReplayBatch) GetSpans() []*Span {
@@ -6169,7 +6292,7 @@ type ReplayDone struct {
 
 func (x *ReplayDone) Reset() {
 	*x = ReplayDone{}
-	mi := &file_twg_v1_twg_proto_msgTypes[71]
+	mi := &file_twg_v1_twg_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6181,7 +6304,7 @@ func (x *ReplayDone) String() string {
 func (*ReplayDone) ProtoMessage() {}
 
 func (x *ReplayDone) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[71]
+	mi := &file_twg_v1_twg_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6194,7 +6317,7 @@ func (x *ReplayDone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayDone.ProtoReflect.Descriptor instead.
 func (*ReplayDone) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{71}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *ReplayDone) GetRead() []*Span {
@@ -6214,7 +6337,7 @@ type AcquireRequest struct {
 
 func (x *AcquireRequest) Reset() {
 	*x = AcquireRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[72]
+	mi := &file_twg_v1_twg_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6226,7 +6349,7 @@ func (x *AcquireRequest) String() string {
 func (*AcquireRequest) ProtoMessage() {}
 
 func (x *AcquireRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[72]
+	mi := &file_twg_v1_twg_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6239,7 +6362,7 @@ func (x *AcquireRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AcquireRequest.ProtoReflect.Descriptor instead.
 func (*AcquireRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{72}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *AcquireRequest) GetOwner() string {
@@ -6265,7 +6388,7 @@ type AcquireResponse struct {
 
 func (x *AcquireResponse) Reset() {
 	*x = AcquireResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[73]
+	mi := &file_twg_v1_twg_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6277,7 +6400,7 @@ func (x *AcquireResponse) String() string {
 func (*AcquireResponse) ProtoMessage() {}
 
 func (x *AcquireResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[73]
+	mi := &file_twg_v1_twg_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6290,7 +6413,7 @@ func (x *AcquireResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AcquireResponse.ProtoReflect.Descriptor instead.
 func (*AcquireResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{73}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *AcquireResponse) GetStreams() []*AcquiredEpoch {
@@ -6311,7 +6434,7 @@ type AcquiredEpoch struct {
 
 func (x *AcquiredEpoch) Reset() {
 	*x = AcquiredEpoch{}
-	mi := &file_twg_v1_twg_proto_msgTypes[74]
+	mi := &file_twg_v1_twg_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6323,7 +6446,7 @@ func (x *AcquiredEpoch) String() string {
 func (*AcquiredEpoch) ProtoMessage() {}
 
 func (x *AcquiredEpoch) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[74]
+	mi := &file_twg_v1_twg_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6336,7 +6459,7 @@ func (x *AcquiredEpoch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AcquiredEpoch.ProtoReflect.Descriptor instead.
 func (*AcquiredEpoch) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{74}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *AcquiredEpoch) GetStream() *Stream {
@@ -6370,7 +6493,7 @@ type CoverageRequest struct {
 
 func (x *CoverageRequest) Reset() {
 	*x = CoverageRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[75]
+	mi := &file_twg_v1_twg_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6382,7 +6505,7 @@ func (x *CoverageRequest) String() string {
 func (*CoverageRequest) ProtoMessage() {}
 
 func (x *CoverageRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[75]
+	mi := &file_twg_v1_twg_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6395,7 +6518,7 @@ func (x *CoverageRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageRequest.ProtoReflect.Descriptor instead.
 func (*CoverageRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{75}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *CoverageRequest) GetLane() string {
@@ -6421,7 +6544,7 @@ type HeldRequest struct {
 
 func (x *HeldRequest) Reset() {
 	*x = HeldRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[76]
+	mi := &file_twg_v1_twg_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6433,7 +6556,7 @@ func (x *HeldRequest) String() string {
 func (*HeldRequest) ProtoMessage() {}
 
 func (x *HeldRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[76]
+	mi := &file_twg_v1_twg_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6446,7 +6569,7 @@ func (x *HeldRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeldRequest.ProtoReflect.Descriptor instead.
 func (*HeldRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{76}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *HeldRequest) GetStreams() []*Stream {
@@ -6465,7 +6588,7 @@ type CoverageResponse struct {
 
 func (x *CoverageResponse) Reset() {
 	*x = CoverageResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[77]
+	mi := &file_twg_v1_twg_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6477,7 +6600,7 @@ func (x *CoverageResponse) String() string {
 func (*CoverageResponse) ProtoMessage() {}
 
 func (x *CoverageResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[77]
+	mi := &file_twg_v1_twg_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6490,7 +6613,7 @@ func (x *CoverageResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageResponse.ProtoReflect.Descriptor instead.
 func (*CoverageResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{77}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *CoverageResponse) GetStreams() []*StreamCoverage {
@@ -6512,7 +6635,7 @@ type StreamCoverage struct {
 
 func (x *StreamCoverage) Reset() {
 	*x = StreamCoverage{}
-	mi := &file_twg_v1_twg_proto_msgTypes[78]
+	mi := &file_twg_v1_twg_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6524,7 +6647,7 @@ func (x *StreamCoverage) String() string {
 func (*StreamCoverage) ProtoMessage() {}
 
 func (x *StreamCoverage) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[78]
+	mi := &file_twg_v1_twg_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6537,7 +6660,7 @@ func (x *StreamCoverage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamCoverage.ProtoReflect.Descriptor instead.
 func (*StreamCoverage) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{78}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *StreamCoverage) GetStream() *Stream {
@@ -6577,7 +6700,7 @@ type CursorsRequest struct {
 
 func (x *CursorsRequest) Reset() {
 	*x = CursorsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[79]
+	mi := &file_twg_v1_twg_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6589,7 +6712,7 @@ func (x *CursorsRequest) String() string {
 func (*CursorsRequest) ProtoMessage() {}
 
 func (x *CursorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[79]
+	mi := &file_twg_v1_twg_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6602,7 +6725,7 @@ func (x *CursorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CursorsRequest.ProtoReflect.Descriptor instead.
 func (*CursorsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{79}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *CursorsRequest) GetStreams() []*Stream {
@@ -6621,7 +6744,7 @@ type CursorsResponse struct {
 
 func (x *CursorsResponse) Reset() {
 	*x = CursorsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[80]
+	mi := &file_twg_v1_twg_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6633,7 +6756,7 @@ func (x *CursorsResponse) String() string {
 func (*CursorsResponse) ProtoMessage() {}
 
 func (x *CursorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[80]
+	mi := &file_twg_v1_twg_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6646,7 +6769,7 @@ func (x *CursorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CursorsResponse.ProtoReflect.Descriptor instead.
 func (*CursorsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{80}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *CursorsResponse) GetCursors() []*Cursor {
@@ -6666,7 +6789,7 @@ type RecordRequest struct {
 
 func (x *RecordRequest) Reset() {
 	*x = RecordRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[81]
+	mi := &file_twg_v1_twg_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6678,7 +6801,7 @@ func (x *RecordRequest) String() string {
 func (*RecordRequest) ProtoMessage() {}
 
 func (x *RecordRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[81]
+	mi := &file_twg_v1_twg_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6691,7 +6814,7 @@ func (x *RecordRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordRequest.ProtoReflect.Descriptor instead.
 func (*RecordRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{81}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *RecordRequest) GetLane() string {
@@ -6726,7 +6849,7 @@ type CoverageRecord struct {
 
 func (x *CoverageRecord) Reset() {
 	*x = CoverageRecord{}
-	mi := &file_twg_v1_twg_proto_msgTypes[82]
+	mi := &file_twg_v1_twg_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6738,7 +6861,7 @@ func (x *CoverageRecord) String() string {
 func (*CoverageRecord) ProtoMessage() {}
 
 func (x *CoverageRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[82]
+	mi := &file_twg_v1_twg_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6751,7 +6874,7 @@ func (x *CoverageRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageRecord.ProtoReflect.Descriptor instead.
 func (*CoverageRecord) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{82}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *CoverageRecord) GetStream() *Stream {
@@ -6811,7 +6934,7 @@ type RecordResponse struct {
 
 func (x *RecordResponse) Reset() {
 	*x = RecordResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[83]
+	mi := &file_twg_v1_twg_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6823,7 +6946,7 @@ func (x *RecordResponse) String() string {
 func (*RecordResponse) ProtoMessage() {}
 
 func (x *RecordResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[83]
+	mi := &file_twg_v1_twg_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6836,7 +6959,7 @@ func (x *RecordResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordResponse.ProtoReflect.Descriptor instead.
 func (*RecordResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{83}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{85}
 }
 
 type FloorsRequest struct {
@@ -6849,7 +6972,7 @@ type FloorsRequest struct {
 
 func (x *FloorsRequest) Reset() {
 	*x = FloorsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[84]
+	mi := &file_twg_v1_twg_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6861,7 +6984,7 @@ func (x *FloorsRequest) String() string {
 func (*FloorsRequest) ProtoMessage() {}
 
 func (x *FloorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[84]
+	mi := &file_twg_v1_twg_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6874,7 +6997,7 @@ func (x *FloorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FloorsRequest.ProtoReflect.Descriptor instead.
 func (*FloorsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{84}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *FloorsRequest) GetLane() string {
@@ -6900,7 +7023,7 @@ type FloorsResponse struct {
 
 func (x *FloorsResponse) Reset() {
 	*x = FloorsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[85]
+	mi := &file_twg_v1_twg_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6912,7 +7035,7 @@ func (x *FloorsResponse) String() string {
 func (*FloorsResponse) ProtoMessage() {}
 
 func (x *FloorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[85]
+	mi := &file_twg_v1_twg_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6925,7 +7048,7 @@ func (x *FloorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FloorsResponse.ProtoReflect.Descriptor instead.
 func (*FloorsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{85}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *FloorsResponse) GetStreams() []*StreamFloors {
@@ -6946,7 +7069,7 @@ type StreamFloors struct {
 
 func (x *StreamFloors) Reset() {
 	*x = StreamFloors{}
-	mi := &file_twg_v1_twg_proto_msgTypes[86]
+	mi := &file_twg_v1_twg_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6958,7 +7081,7 @@ func (x *StreamFloors) String() string {
 func (*StreamFloors) ProtoMessage() {}
 
 func (x *StreamFloors) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[86]
+	mi := &file_twg_v1_twg_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6971,7 +7094,7 @@ func (x *StreamFloors) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamFloors.ProtoReflect.Descriptor instead.
 func (*StreamFloors) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{86}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *StreamFloors) GetStream() *Stream {
@@ -7017,7 +7140,7 @@ type RecoveryWindow struct {
 
 func (x *RecoveryWindow) Reset() {
 	*x = RecoveryWindow{}
-	mi := &file_twg_v1_twg_proto_msgTypes[87]
+	mi := &file_twg_v1_twg_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7029,7 +7152,7 @@ func (x *RecoveryWindow) String() string {
 func (*RecoveryWindow) ProtoMessage() {}
 
 func (x *RecoveryWindow) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[87]
+	mi := &file_twg_v1_twg_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7042,7 +7165,7 @@ func (x *RecoveryWindow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecoveryWindow.ProtoReflect.Descriptor instead.
 func (*RecoveryWindow) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{87}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *RecoveryWindow) GetId() uint64 {
@@ -7133,7 +7256,7 @@ type WindowsRequest struct {
 
 func (x *WindowsRequest) Reset() {
 	*x = WindowsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[88]
+	mi := &file_twg_v1_twg_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7145,7 +7268,7 @@ func (x *WindowsRequest) String() string {
 func (*WindowsRequest) ProtoMessage() {}
 
 func (x *WindowsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[88]
+	mi := &file_twg_v1_twg_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7158,7 +7281,7 @@ func (x *WindowsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WindowsRequest.ProtoReflect.Descriptor instead.
 func (*WindowsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{88}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *WindowsRequest) GetLane() string {
@@ -7184,7 +7307,7 @@ type WindowsResponse struct {
 
 func (x *WindowsResponse) Reset() {
 	*x = WindowsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[89]
+	mi := &file_twg_v1_twg_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7196,7 +7319,7 @@ func (x *WindowsResponse) String() string {
 func (*WindowsResponse) ProtoMessage() {}
 
 func (x *WindowsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[89]
+	mi := &file_twg_v1_twg_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7209,7 +7332,7 @@ func (x *WindowsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WindowsResponse.ProtoReflect.Descriptor instead.
 func (*WindowsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{89}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *WindowsResponse) GetWindows() []*RecoveryWindow {
@@ -7229,7 +7352,7 @@ type PlanWindowsRequest struct {
 
 func (x *PlanWindowsRequest) Reset() {
 	*x = PlanWindowsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[90]
+	mi := &file_twg_v1_twg_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7241,7 +7364,7 @@ func (x *PlanWindowsRequest) String() string {
 func (*PlanWindowsRequest) ProtoMessage() {}
 
 func (x *PlanWindowsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[90]
+	mi := &file_twg_v1_twg_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7254,7 +7377,7 @@ func (x *PlanWindowsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanWindowsRequest.ProtoReflect.Descriptor instead.
 func (*PlanWindowsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{90}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *PlanWindowsRequest) GetLane() string {
@@ -7281,7 +7404,7 @@ type PlanWindowsResponse struct {
 
 func (x *PlanWindowsResponse) Reset() {
 	*x = PlanWindowsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[91]
+	mi := &file_twg_v1_twg_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7293,7 +7416,7 @@ func (x *PlanWindowsResponse) String() string {
 func (*PlanWindowsResponse) ProtoMessage() {}
 
 func (x *PlanWindowsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[91]
+	mi := &file_twg_v1_twg_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7306,7 +7429,7 @@ func (x *PlanWindowsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanWindowsResponse.ProtoReflect.Descriptor instead.
 func (*PlanWindowsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{91}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *PlanWindowsResponse) GetInserted() []*RecoveryWindow {
@@ -7330,7 +7453,7 @@ type ClaimWindowRequest struct {
 
 func (x *ClaimWindowRequest) Reset() {
 	*x = ClaimWindowRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[92]
+	mi := &file_twg_v1_twg_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7342,7 +7465,7 @@ func (x *ClaimWindowRequest) String() string {
 func (*ClaimWindowRequest) ProtoMessage() {}
 
 func (x *ClaimWindowRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[92]
+	mi := &file_twg_v1_twg_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7355,7 +7478,7 @@ func (x *ClaimWindowRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimWindowRequest.ProtoReflect.Descriptor instead.
 func (*ClaimWindowRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{92}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *ClaimWindowRequest) GetLane() string {
@@ -7402,7 +7525,7 @@ type ClaimWindowResponse struct {
 
 func (x *ClaimWindowResponse) Reset() {
 	*x = ClaimWindowResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[93]
+	mi := &file_twg_v1_twg_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7414,7 +7537,7 @@ func (x *ClaimWindowResponse) String() string {
 func (*ClaimWindowResponse) ProtoMessage() {}
 
 func (x *ClaimWindowResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[93]
+	mi := &file_twg_v1_twg_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7427,7 +7550,7 @@ func (x *ClaimWindowResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimWindowResponse.ProtoReflect.Descriptor instead.
 func (*ClaimWindowResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{93}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *ClaimWindowResponse) GetWindow() *RecoveryWindow {
@@ -7448,7 +7571,7 @@ type RenewWindowRequest struct {
 
 func (x *RenewWindowRequest) Reset() {
 	*x = RenewWindowRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[94]
+	mi := &file_twg_v1_twg_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7460,7 +7583,7 @@ func (x *RenewWindowRequest) String() string {
 func (*RenewWindowRequest) ProtoMessage() {}
 
 func (x *RenewWindowRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[94]
+	mi := &file_twg_v1_twg_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7473,7 +7596,7 @@ func (x *RenewWindowRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewWindowRequest.ProtoReflect.Descriptor instead.
 func (*RenewWindowRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{94}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *RenewWindowRequest) GetId() uint64 {
@@ -7506,7 +7629,7 @@ type RenewWindowResponse struct {
 
 func (x *RenewWindowResponse) Reset() {
 	*x = RenewWindowResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[95]
+	mi := &file_twg_v1_twg_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7518,7 +7641,7 @@ func (x *RenewWindowResponse) String() string {
 func (*RenewWindowResponse) ProtoMessage() {}
 
 func (x *RenewWindowResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[95]
+	mi := &file_twg_v1_twg_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7531,7 +7654,7 @@ func (x *RenewWindowResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewWindowResponse.ProtoReflect.Descriptor instead.
 func (*RenewWindowResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{95}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *RenewWindowResponse) GetLeaseVersion() uint64 {
@@ -7557,7 +7680,7 @@ type CompleteWindowRequest struct {
 
 func (x *CompleteWindowRequest) Reset() {
 	*x = CompleteWindowRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[96]
+	mi := &file_twg_v1_twg_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7569,7 +7692,7 @@ func (x *CompleteWindowRequest) String() string {
 func (*CompleteWindowRequest) ProtoMessage() {}
 
 func (x *CompleteWindowRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[96]
+	mi := &file_twg_v1_twg_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7582,7 +7705,7 @@ func (x *CompleteWindowRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompleteWindowRequest.ProtoReflect.Descriptor instead.
 func (*CompleteWindowRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{96}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *CompleteWindowRequest) GetId() uint64 {
@@ -7628,7 +7751,7 @@ type CompleteWindowResponse struct {
 
 func (x *CompleteWindowResponse) Reset() {
 	*x = CompleteWindowResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[97]
+	mi := &file_twg_v1_twg_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7640,7 +7763,7 @@ func (x *CompleteWindowResponse) String() string {
 func (*CompleteWindowResponse) ProtoMessage() {}
 
 func (x *CompleteWindowResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[97]
+	mi := &file_twg_v1_twg_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7653,7 +7776,7 @@ func (x *CompleteWindowResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompleteWindowResponse.ProtoReflect.Descriptor instead.
 func (*CompleteWindowResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{97}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{99}
 }
 
 type StreamsRequest struct {
@@ -7664,7 +7787,7 @@ type StreamsRequest struct {
 
 func (x *StreamsRequest) Reset() {
 	*x = StreamsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[98]
+	mi := &file_twg_v1_twg_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7676,7 +7799,7 @@ func (x *StreamsRequest) String() string {
 func (*StreamsRequest) ProtoMessage() {}
 
 func (x *StreamsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[98]
+	mi := &file_twg_v1_twg_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7689,7 +7812,7 @@ func (x *StreamsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamsRequest.ProtoReflect.Descriptor instead.
 func (*StreamsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{98}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{100}
 }
 
 // Every stream that the store has an epoch or coverage of, in any lane.
@@ -7702,7 +7825,7 @@ type StreamsResponse struct {
 
 func (x *StreamsResponse) Reset() {
 	*x = StreamsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[99]
+	mi := &file_twg_v1_twg_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7714,7 +7837,7 @@ func (x *StreamsResponse) String() string {
 func (*StreamsResponse) ProtoMessage() {}
 
 func (x *StreamsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[99]
+	mi := &file_twg_v1_twg_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7727,7 +7850,7 @@ func (x *StreamsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamsResponse.ProtoReflect.Descriptor instead.
 func (*StreamsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{99}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *StreamsResponse) GetStreams() []*Stream {
@@ -7750,7 +7873,7 @@ type PruneRequest struct {
 
 func (x *PruneRequest) Reset() {
 	*x = PruneRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[100]
+	mi := &file_twg_v1_twg_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7762,7 +7885,7 @@ func (x *PruneRequest) String() string {
 func (*PruneRequest) ProtoMessage() {}
 
 func (x *PruneRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[100]
+	mi := &file_twg_v1_twg_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7775,7 +7898,7 @@ func (x *PruneRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PruneRequest.ProtoReflect.Descriptor instead.
 func (*PruneRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{100}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *PruneRequest) GetStreams() []*PruneStream {
@@ -7806,7 +7929,7 @@ type PruneStream struct {
 
 func (x *PruneStream) Reset() {
 	*x = PruneStream{}
-	mi := &file_twg_v1_twg_proto_msgTypes[101]
+	mi := &file_twg_v1_twg_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7818,7 +7941,7 @@ func (x *PruneStream) String() string {
 func (*PruneStream) ProtoMessage() {}
 
 func (x *PruneStream) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[101]
+	mi := &file_twg_v1_twg_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7831,7 +7954,7 @@ func (x *PruneStream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PruneStream.ProtoReflect.Descriptor instead.
 func (*PruneStream) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{101}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *PruneStream) GetStream() *Stream {
@@ -7864,7 +7987,7 @@ type PruneResponse struct {
 
 func (x *PruneResponse) Reset() {
 	*x = PruneResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[102]
+	mi := &file_twg_v1_twg_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7876,7 +7999,7 @@ func (x *PruneResponse) String() string {
 func (*PruneResponse) ProtoMessage() {}
 
 func (x *PruneResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[102]
+	mi := &file_twg_v1_twg_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7889,7 +8012,7 @@ func (x *PruneResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PruneResponse.ProtoReflect.Descriptor instead.
 func (*PruneResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{102}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *PruneResponse) GetStreams() []*PrunedStream {
@@ -7910,7 +8033,7 @@ type PrunedStream struct {
 
 func (x *PrunedStream) Reset() {
 	*x = PrunedStream{}
-	mi := &file_twg_v1_twg_proto_msgTypes[103]
+	mi := &file_twg_v1_twg_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7922,7 +8045,7 @@ func (x *PrunedStream) String() string {
 func (*PrunedStream) ProtoMessage() {}
 
 func (x *PrunedStream) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[103]
+	mi := &file_twg_v1_twg_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7935,7 +8058,7 @@ func (x *PrunedStream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrunedStream.ProtoReflect.Descriptor instead.
 func (*PrunedStream) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{103}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *PrunedStream) GetStream() *Stream {
@@ -8010,7 +8133,7 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x11ConfigureResponse\x128\n" +
 	"\fcapabilities\x18\x01 \x01(\v2\x14.twg.v1.CapabilitiesR\fcapabilities\x124\n" +
 	"\vdiagnostics\x18\x02 \x03(\v2\x12.twg.v1.DiagnosticR\vdiagnostics\x12\x1a\n" +
-	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\xb7\a\n" +
+	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\xda\a\n" +
 	"\fCapabilities\x122\n" +
 	"\bposition\x18\x01 \x01(\x0e2\x16.twg.v1.PositionRegimeR\bposition\x12&\n" +
 	"\x06origin\x18\x02 \x01(\x0e2\x0e.twg.v1.OriginR\x06origin\x12\x18\n" +
@@ -8043,7 +8166,8 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\rkeeps_refused\x18\x17 \x01(\bR\fkeepsRefused\x12\x1d\n" +
 	"\n" +
 	"refused_in\x18\x1e \x01(\tR\trefusedIn\x12!\n" +
-	"\fwhole_frames\x18\x1f \x01(\bR\vwholeFrames\x12\x14\n" +
+	"\fwhole_frames\x18\x1f \x01(\bR\vwholeFrames\x12!\n" +
+	"\freads_tables\x18! \x01(\bR\vreadsTables\x12\x14\n" +
 	"\x05notes\x18  \x03(\tR\x05notes\x12\x18\n" +
 	"\awindows\x18( \x01(\bR\awindows\x123\n" +
 	"\vanswer_time\x18) \x01(\v2\x12.twg.v1.AnswerTimeR\n" +
@@ -8299,7 +8423,14 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\bcontract\x18\x02 \x01(\tR\bcontract\x12\x16\n" +
 	"\x06reason\x18\x03 \x01(\tR\x06reason\x12\x12\n" +
 	"\x04rule\x18\x04 \x01(\tR\x04rule\x12\x16\n" +
-	"\x06detail\x18\x05 \x01(\fR\x06detail\"\x9d\x01\n" +
+	"\x06detail\x18\x05 \x01(\fR\x06detail\"~\n" +
+	"\x10ReadTableRequest\x12\x1a\n" +
+	"\bcontract\x18\x01 \x01(\tR\bcontract\x12\x18\n" +
+	"\acolumns\x18\x02 \x03(\tR\acolumns\x12\x19\n" +
+	"\bnot_null\x18\x03 \x01(\tR\anotNull\x12\x19\n" +
+	"\bsince_us\x18\x04 \x01(\x03R\asinceUs\"%\n" +
+	"\vTableValues\x12\x16\n" +
+	"\x06values\x18\x01 \x03(\tR\x06values\"\x9d\x01\n" +
 	"\x12ListRefusedRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x1a\n" +
 	"\bcontract\x18\x02 \x01(\tR\bcontract\x12\x14\n" +
@@ -8545,12 +8676,13 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\bDescribe\x12\x17.twg.v1.DescribeRequest\x1a\x18.twg.v1.DescribeResponse\x12@\n" +
 	"\tConfigure\x12\x18.twg.v1.ConfigureRequest\x1a\x19.twg.v1.ConfigureResponse2?\n" +
 	"\x06Source\x125\n" +
-	"\x03Run\x12\x15.twg.v1.SourceCommand\x1a\x13.twg.v1.SourceEvent(\x010\x012\xec\x01\n" +
+	"\x03Run\x12\x15.twg.v1.SourceCommand\x1a\x13.twg.v1.SourceEvent(\x010\x012\xaa\x02\n" +
 	"\x04Sink\x121\n" +
 	"\x03Run\x12\x13.twg.v1.SinkCommand\x1a\x11.twg.v1.SinkEvent(\x010\x01\x126\n" +
 	"\x06Replay\x12\x15.twg.v1.ReplayRequest\x1a\x13.twg.v1.ReplayEvent0\x01\x125\n" +
 	"\x04Held\x12\x13.twg.v1.HeldRequest\x1a\x18.twg.v1.CoverageResponse\x12B\n" +
-	"\vListRefused\x12\x1a.twg.v1.ListRefusedRequest\x1a\x15.twg.v1.RefusedRecord0\x012\x8d\x06\n" +
+	"\vListRefused\x12\x1a.twg.v1.ListRefusedRequest\x1a\x15.twg.v1.RefusedRecord0\x01\x12<\n" +
+	"\tReadTable\x12\x18.twg.v1.ReadTableRequest\x1a\x13.twg.v1.TableValues0\x012\x8d\x06\n" +
 	"\vOffsetStore\x12:\n" +
 	"\aAcquire\x12\x16.twg.v1.AcquireRequest\x1a\x17.twg.v1.AcquireResponse\x12=\n" +
 	"\bCoverage\x12\x17.twg.v1.CoverageRequest\x1a\x18.twg.v1.CoverageResponse\x12:\n" +
@@ -8578,7 +8710,7 @@ func file_twg_v1_twg_proto_rawDescGZIP() []byte {
 }
 
 var file_twg_v1_twg_proto_enumTypes = make([]protoimpl.EnumInfo, 14)
-var file_twg_v1_twg_proto_msgTypes = make([]protoimpl.MessageInfo, 104)
+var file_twg_v1_twg_proto_msgTypes = make([]protoimpl.MessageInfo, 106)
 var file_twg_v1_twg_proto_goTypes = []any{
 	(PluginKind)(0),                // 0: twg.v1.PluginKind
 	(PositionRegime)(0),            // 1: twg.v1.PositionRegime
@@ -8654,50 +8786,52 @@ var file_twg_v1_twg_proto_goTypes = []any{
 	(*Typed)(nil),                  // 71: twg.v1.Typed
 	(*TableRows)(nil),              // 72: twg.v1.TableRows
 	(*Refusal)(nil),                // 73: twg.v1.Refusal
-	(*ListRefusedRequest)(nil),     // 74: twg.v1.ListRefusedRequest
-	(*RefusedRecord)(nil),          // 75: twg.v1.RefusedRecord
-	(*RowRange)(nil),               // 76: twg.v1.RowRange
-	(*Flush)(nil),                  // 77: twg.v1.Flush
-	(*Flushed)(nil),                // 78: twg.v1.Flushed
-	(*Receipt)(nil),                // 79: twg.v1.Receipt
-	(*Outcome)(nil),                // 80: twg.v1.Outcome
-	(*RejectedRow)(nil),            // 81: twg.v1.RejectedRow
-	(*ReplayRequest)(nil),          // 82: twg.v1.ReplayRequest
-	(*ReplayEvent)(nil),            // 83: twg.v1.ReplayEvent
-	(*ReplayBatch)(nil),            // 84: twg.v1.ReplayBatch
-	(*ReplayDone)(nil),             // 85: twg.v1.ReplayDone
-	(*AcquireRequest)(nil),         // 86: twg.v1.AcquireRequest
-	(*AcquireResponse)(nil),        // 87: twg.v1.AcquireResponse
-	(*AcquiredEpoch)(nil),          // 88: twg.v1.AcquiredEpoch
-	(*CoverageRequest)(nil),        // 89: twg.v1.CoverageRequest
-	(*HeldRequest)(nil),            // 90: twg.v1.HeldRequest
-	(*CoverageResponse)(nil),       // 91: twg.v1.CoverageResponse
-	(*StreamCoverage)(nil),         // 92: twg.v1.StreamCoverage
-	(*CursorsRequest)(nil),         // 93: twg.v1.CursorsRequest
-	(*CursorsResponse)(nil),        // 94: twg.v1.CursorsResponse
-	(*RecordRequest)(nil),          // 95: twg.v1.RecordRequest
-	(*CoverageRecord)(nil),         // 96: twg.v1.CoverageRecord
-	(*RecordResponse)(nil),         // 97: twg.v1.RecordResponse
-	(*FloorsRequest)(nil),          // 98: twg.v1.FloorsRequest
-	(*FloorsResponse)(nil),         // 99: twg.v1.FloorsResponse
-	(*StreamFloors)(nil),           // 100: twg.v1.StreamFloors
-	(*RecoveryWindow)(nil),         // 101: twg.v1.RecoveryWindow
-	(*WindowsRequest)(nil),         // 102: twg.v1.WindowsRequest
-	(*WindowsResponse)(nil),        // 103: twg.v1.WindowsResponse
-	(*PlanWindowsRequest)(nil),     // 104: twg.v1.PlanWindowsRequest
-	(*PlanWindowsResponse)(nil),    // 105: twg.v1.PlanWindowsResponse
-	(*ClaimWindowRequest)(nil),     // 106: twg.v1.ClaimWindowRequest
-	(*ClaimWindowResponse)(nil),    // 107: twg.v1.ClaimWindowResponse
-	(*RenewWindowRequest)(nil),     // 108: twg.v1.RenewWindowRequest
-	(*RenewWindowResponse)(nil),    // 109: twg.v1.RenewWindowResponse
-	(*CompleteWindowRequest)(nil),  // 110: twg.v1.CompleteWindowRequest
-	(*CompleteWindowResponse)(nil), // 111: twg.v1.CompleteWindowResponse
-	(*StreamsRequest)(nil),         // 112: twg.v1.StreamsRequest
-	(*StreamsResponse)(nil),        // 113: twg.v1.StreamsResponse
-	(*PruneRequest)(nil),           // 114: twg.v1.PruneRequest
-	(*PruneStream)(nil),            // 115: twg.v1.PruneStream
-	(*PruneResponse)(nil),          // 116: twg.v1.PruneResponse
-	(*PrunedStream)(nil),           // 117: twg.v1.PrunedStream
+	(*ReadTableRequest)(nil),       // 74: twg.v1.ReadTableRequest
+	(*TableValues)(nil),            // 75: twg.v1.TableValues
+	(*ListRefusedRequest)(nil),     // 76: twg.v1.ListRefusedRequest
+	(*RefusedRecord)(nil),          // 77: twg.v1.RefusedRecord
+	(*RowRange)(nil),               // 78: twg.v1.RowRange
+	(*Flush)(nil),                  // 79: twg.v1.Flush
+	(*Flushed)(nil),                // 80: twg.v1.Flushed
+	(*Receipt)(nil),                // 81: twg.v1.Receipt
+	(*Outcome)(nil),                // 82: twg.v1.Outcome
+	(*RejectedRow)(nil),            // 83: twg.v1.RejectedRow
+	(*ReplayRequest)(nil),          // 84: twg.v1.ReplayRequest
+	(*ReplayEvent)(nil),            // 85: twg.v1.ReplayEvent
+	(*ReplayBatch)(nil),            // 86: twg.v1.ReplayBatch
+	(*ReplayDone)(nil),             // 87: twg.v1.ReplayDone
+	(*AcquireRequest)(nil),         // 88: twg.v1.AcquireRequest
+	(*AcquireResponse)(nil),        // 89: twg.v1.AcquireResponse
+	(*AcquiredEpoch)(nil),          // 90: twg.v1.AcquiredEpoch
+	(*CoverageRequest)(nil),        // 91: twg.v1.CoverageRequest
+	(*HeldRequest)(nil),            // 92: twg.v1.HeldRequest
+	(*CoverageResponse)(nil),       // 93: twg.v1.CoverageResponse
+	(*StreamCoverage)(nil),         // 94: twg.v1.StreamCoverage
+	(*CursorsRequest)(nil),         // 95: twg.v1.CursorsRequest
+	(*CursorsResponse)(nil),        // 96: twg.v1.CursorsResponse
+	(*RecordRequest)(nil),          // 97: twg.v1.RecordRequest
+	(*CoverageRecord)(nil),         // 98: twg.v1.CoverageRecord
+	(*RecordResponse)(nil),         // 99: twg.v1.RecordResponse
+	(*FloorsRequest)(nil),          // 100: twg.v1.FloorsRequest
+	(*FloorsResponse)(nil),         // 101: twg.v1.FloorsResponse
+	(*StreamFloors)(nil),           // 102: twg.v1.StreamFloors
+	(*RecoveryWindow)(nil),         // 103: twg.v1.RecoveryWindow
+	(*WindowsRequest)(nil),         // 104: twg.v1.WindowsRequest
+	(*WindowsResponse)(nil),        // 105: twg.v1.WindowsResponse
+	(*PlanWindowsRequest)(nil),     // 106: twg.v1.PlanWindowsRequest
+	(*PlanWindowsResponse)(nil),    // 107: twg.v1.PlanWindowsResponse
+	(*ClaimWindowRequest)(nil),     // 108: twg.v1.ClaimWindowRequest
+	(*ClaimWindowResponse)(nil),    // 109: twg.v1.ClaimWindowResponse
+	(*RenewWindowRequest)(nil),     // 110: twg.v1.RenewWindowRequest
+	(*RenewWindowResponse)(nil),    // 111: twg.v1.RenewWindowResponse
+	(*CompleteWindowRequest)(nil),  // 112: twg.v1.CompleteWindowRequest
+	(*CompleteWindowResponse)(nil), // 113: twg.v1.CompleteWindowResponse
+	(*StreamsRequest)(nil),         // 114: twg.v1.StreamsRequest
+	(*StreamsResponse)(nil),        // 115: twg.v1.StreamsResponse
+	(*PruneRequest)(nil),           // 116: twg.v1.PruneRequest
+	(*PruneStream)(nil),            // 117: twg.v1.PruneStream
+	(*PruneResponse)(nil),          // 118: twg.v1.PruneResponse
+	(*PrunedStream)(nil),           // 119: twg.v1.PrunedStream
 }
 var file_twg_v1_twg_proto_depIdxs = []int32{
 	0,   // 0: twg.v1.DescribeResponse.kind:type_name -> twg.v1.PluginKind
@@ -8777,53 +8911,53 @@ var file_twg_v1_twg_proto_depIdxs = []int32{
 	26,  // 74: twg.v1.StreamEnd.stream:type_name -> twg.v1.Stream
 	69,  // 75: twg.v1.SinkCommand.open:type_name -> twg.v1.OpenSink
 	70,  // 76: twg.v1.SinkCommand.batch:type_name -> twg.v1.SinkBatch
-	77,  // 77: twg.v1.SinkCommand.flush:type_name -> twg.v1.Flush
+	79,  // 77: twg.v1.SinkCommand.flush:type_name -> twg.v1.Flush
 	65,  // 78: twg.v1.SinkCommand.stop:type_name -> twg.v1.Stop
 	34,  // 79: twg.v1.SinkCommand.ping:type_name -> twg.v1.Ping
 	35,  // 80: twg.v1.SinkCommand.pong:type_name -> twg.v1.Pong
 	39,  // 81: twg.v1.SinkEvent.opened:type_name -> twg.v1.Opened
 	40,  // 82: twg.v1.SinkEvent.credit:type_name -> twg.v1.Credit
-	79,  // 83: twg.v1.SinkEvent.receipt:type_name -> twg.v1.Receipt
+	81,  // 83: twg.v1.SinkEvent.receipt:type_name -> twg.v1.Receipt
 	32,  // 84: twg.v1.SinkEvent.error:type_name -> twg.v1.Error
 	66,  // 85: twg.v1.SinkEvent.stopped:type_name -> twg.v1.Stopped
 	34,  // 86: twg.v1.SinkEvent.ping:type_name -> twg.v1.Ping
 	35,  // 87: twg.v1.SinkEvent.pong:type_name -> twg.v1.Pong
-	78,  // 88: twg.v1.SinkEvent.flushed:type_name -> twg.v1.Flushed
+	80,  // 88: twg.v1.SinkEvent.flushed:type_name -> twg.v1.Flushed
 	33,  // 89: twg.v1.OpenSink.limits:type_name -> twg.v1.Limits
 	10,  // 90: twg.v1.OpenSink.granularity:type_name -> twg.v1.Granularity
 	9,   // 91: twg.v1.OpenSink.role:type_name -> twg.v1.Role
 	28,  // 92: twg.v1.SinkBatch.spans:type_name -> twg.v1.Span
 	29,  // 93: twg.v1.SinkBatch.cursors:type_name -> twg.v1.Cursor
-	76,  // 94: twg.v1.SinkBatch.rows:type_name -> twg.v1.RowRange
+	78,  // 94: twg.v1.SinkBatch.rows:type_name -> twg.v1.RowRange
 	11,  // 95: twg.v1.SinkBatch.shape:type_name -> twg.v1.Shape
 	71,  // 96: twg.v1.SinkBatch.typed:type_name -> twg.v1.Typed
 	72,  // 97: twg.v1.Typed.tables:type_name -> twg.v1.TableRows
 	73,  // 98: twg.v1.Typed.refused:type_name -> twg.v1.Refusal
-	80,  // 99: twg.v1.Receipt.outcomes:type_name -> twg.v1.Outcome
+	82,  // 99: twg.v1.Receipt.outcomes:type_name -> twg.v1.Outcome
 	12,  // 100: twg.v1.Outcome.kind:type_name -> twg.v1.OutcomeKind
-	81,  // 101: twg.v1.Outcome.rejected:type_name -> twg.v1.RejectedRow
+	83,  // 101: twg.v1.Outcome.rejected:type_name -> twg.v1.RejectedRow
 	5,   // 102: twg.v1.RejectedRow.kind:type_name -> twg.v1.ErrorKind
 	26,  // 103: twg.v1.ReplayRequest.stream:type_name -> twg.v1.Stream
 	33,  // 104: twg.v1.ReplayRequest.limits:type_name -> twg.v1.Limits
-	84,  // 105: twg.v1.ReplayEvent.batch:type_name -> twg.v1.ReplayBatch
-	85,  // 106: twg.v1.ReplayEvent.done:type_name -> twg.v1.ReplayDone
+	86,  // 105: twg.v1.ReplayEvent.batch:type_name -> twg.v1.ReplayBatch
+	87,  // 106: twg.v1.ReplayEvent.done:type_name -> twg.v1.ReplayDone
 	32,  // 107: twg.v1.ReplayEvent.error:type_name -> twg.v1.Error
 	28,  // 108: twg.v1.ReplayBatch.spans:type_name -> twg.v1.Span
 	28,  // 109: twg.v1.ReplayDone.read:type_name -> twg.v1.Span
 	26,  // 110: twg.v1.AcquireRequest.streams:type_name -> twg.v1.Stream
-	88,  // 111: twg.v1.AcquireResponse.streams:type_name -> twg.v1.AcquiredEpoch
+	90,  // 111: twg.v1.AcquireResponse.streams:type_name -> twg.v1.AcquiredEpoch
 	26,  // 112: twg.v1.AcquiredEpoch.stream:type_name -> twg.v1.Stream
 	27,  // 113: twg.v1.AcquiredEpoch.epoch:type_name -> twg.v1.Epoch
 	26,  // 114: twg.v1.CoverageRequest.streams:type_name -> twg.v1.Stream
 	26,  // 115: twg.v1.HeldRequest.streams:type_name -> twg.v1.Stream
-	92,  // 116: twg.v1.CoverageResponse.streams:type_name -> twg.v1.StreamCoverage
+	94,  // 116: twg.v1.CoverageResponse.streams:type_name -> twg.v1.StreamCoverage
 	26,  // 117: twg.v1.StreamCoverage.stream:type_name -> twg.v1.Stream
 	30,  // 118: twg.v1.StreamCoverage.held:type_name -> twg.v1.Interval
 	31,  // 119: twg.v1.StreamCoverage.void:type_name -> twg.v1.VoidInterval
 	30,  // 120: twg.v1.StreamCoverage.set_aside:type_name -> twg.v1.Interval
 	26,  // 121: twg.v1.CursorsRequest.streams:type_name -> twg.v1.Stream
 	29,  // 122: twg.v1.CursorsResponse.cursors:type_name -> twg.v1.Cursor
-	96,  // 123: twg.v1.RecordRequest.records:type_name -> twg.v1.CoverageRecord
+	98,  // 123: twg.v1.RecordRequest.records:type_name -> twg.v1.CoverageRecord
 	26,  // 124: twg.v1.CoverageRecord.stream:type_name -> twg.v1.Stream
 	27,  // 125: twg.v1.CoverageRecord.epoch:type_name -> twg.v1.Epoch
 	30,  // 126: twg.v1.CoverageRecord.held:type_name -> twg.v1.Interval
@@ -8831,63 +8965,65 @@ var file_twg_v1_twg_proto_depIdxs = []int32{
 	30,  // 128: twg.v1.CoverageRecord.set_aside:type_name -> twg.v1.Interval
 	30,  // 129: twg.v1.CoverageRecord.lost:type_name -> twg.v1.Interval
 	26,  // 130: twg.v1.FloorsRequest.streams:type_name -> twg.v1.Stream
-	100, // 131: twg.v1.FloorsResponse.streams:type_name -> twg.v1.StreamFloors
+	102, // 131: twg.v1.FloorsResponse.streams:type_name -> twg.v1.StreamFloors
 	26,  // 132: twg.v1.StreamFloors.stream:type_name -> twg.v1.Stream
 	26,  // 133: twg.v1.RecoveryWindow.stream:type_name -> twg.v1.Stream
 	13,  // 134: twg.v1.RecoveryWindow.state:type_name -> twg.v1.WindowState
 	26,  // 135: twg.v1.WindowsRequest.streams:type_name -> twg.v1.Stream
-	101, // 136: twg.v1.WindowsResponse.windows:type_name -> twg.v1.RecoveryWindow
-	101, // 137: twg.v1.PlanWindowsRequest.windows:type_name -> twg.v1.RecoveryWindow
-	101, // 138: twg.v1.PlanWindowsResponse.inserted:type_name -> twg.v1.RecoveryWindow
-	101, // 139: twg.v1.ClaimWindowResponse.window:type_name -> twg.v1.RecoveryWindow
+	103, // 136: twg.v1.WindowsResponse.windows:type_name -> twg.v1.RecoveryWindow
+	103, // 137: twg.v1.PlanWindowsRequest.windows:type_name -> twg.v1.RecoveryWindow
+	103, // 138: twg.v1.PlanWindowsResponse.inserted:type_name -> twg.v1.RecoveryWindow
+	103, // 139: twg.v1.ClaimWindowResponse.window:type_name -> twg.v1.RecoveryWindow
 	30,  // 140: twg.v1.CompleteWindowRequest.done:type_name -> twg.v1.Interval
 	13,  // 141: twg.v1.CompleteWindowRequest.state:type_name -> twg.v1.WindowState
 	30,  // 142: twg.v1.CompleteWindowRequest.unrecoverable:type_name -> twg.v1.Interval
 	26,  // 143: twg.v1.StreamsResponse.streams:type_name -> twg.v1.Stream
-	115, // 144: twg.v1.PruneRequest.streams:type_name -> twg.v1.PruneStream
+	117, // 144: twg.v1.PruneRequest.streams:type_name -> twg.v1.PruneStream
 	26,  // 145: twg.v1.PruneStream.stream:type_name -> twg.v1.Stream
-	117, // 146: twg.v1.PruneResponse.streams:type_name -> twg.v1.PrunedStream
+	119, // 146: twg.v1.PruneResponse.streams:type_name -> twg.v1.PrunedStream
 	26,  // 147: twg.v1.PrunedStream.stream:type_name -> twg.v1.Stream
 	14,  // 148: twg.v1.Plugin.Describe:input_type -> twg.v1.DescribeRequest
 	17,  // 149: twg.v1.Plugin.Configure:input_type -> twg.v1.ConfigureRequest
 	36,  // 150: twg.v1.Source.Run:input_type -> twg.v1.SourceCommand
 	67,  // 151: twg.v1.Sink.Run:input_type -> twg.v1.SinkCommand
-	82,  // 152: twg.v1.Sink.Replay:input_type -> twg.v1.ReplayRequest
-	90,  // 153: twg.v1.Sink.Held:input_type -> twg.v1.HeldRequest
-	74,  // 154: twg.v1.Sink.ListRefused:input_type -> twg.v1.ListRefusedRequest
-	86,  // 155: twg.v1.OffsetStore.Acquire:input_type -> twg.v1.AcquireRequest
-	89,  // 156: twg.v1.OffsetStore.Coverage:input_type -> twg.v1.CoverageRequest
-	93,  // 157: twg.v1.OffsetStore.Cursors:input_type -> twg.v1.CursorsRequest
-	95,  // 158: twg.v1.OffsetStore.Record:input_type -> twg.v1.RecordRequest
-	98,  // 159: twg.v1.OffsetStore.Floors:input_type -> twg.v1.FloorsRequest
-	102, // 160: twg.v1.OffsetStore.Windows:input_type -> twg.v1.WindowsRequest
-	104, // 161: twg.v1.OffsetStore.PlanWindows:input_type -> twg.v1.PlanWindowsRequest
-	106, // 162: twg.v1.OffsetStore.ClaimWindow:input_type -> twg.v1.ClaimWindowRequest
-	108, // 163: twg.v1.OffsetStore.RenewWindow:input_type -> twg.v1.RenewWindowRequest
-	110, // 164: twg.v1.OffsetStore.CompleteWindow:input_type -> twg.v1.CompleteWindowRequest
-	112, // 165: twg.v1.OffsetStore.Streams:input_type -> twg.v1.StreamsRequest
-	114, // 166: twg.v1.OffsetStore.Prune:input_type -> twg.v1.PruneRequest
-	15,  // 167: twg.v1.Plugin.Describe:output_type -> twg.v1.DescribeResponse
-	21,  // 168: twg.v1.Plugin.Configure:output_type -> twg.v1.ConfigureResponse
-	37,  // 169: twg.v1.Source.Run:output_type -> twg.v1.SourceEvent
-	68,  // 170: twg.v1.Sink.Run:output_type -> twg.v1.SinkEvent
-	83,  // 171: twg.v1.Sink.Replay:output_type -> twg.v1.ReplayEvent
-	91,  // 172: twg.v1.Sink.Held:output_type -> twg.v1.CoverageResponse
-	75,  // 173: twg.v1.Sink.ListRefused:output_type -> twg.v1.RefusedRecord
-	87,  // 174: twg.v1.OffsetStore.Acquire:output_type -> twg.v1.AcquireResponse
-	91,  // 175: twg.v1.OffsetStore.Coverage:output_type -> twg.v1.CoverageResponse
-	94,  // 176: twg.v1.OffsetStore.Cursors:output_type -> twg.v1.CursorsResponse
-	97,  // 177: twg.v1.OffsetStore.Record:output_type -> twg.v1.RecordResponse
-	99,  // 178: twg.v1.OffsetStore.Floors:output_type -> twg.v1.FloorsResponse
-	103, // 179: twg.v1.OffsetStore.Windows:output_type -> twg.v1.WindowsResponse
-	105, // 180: twg.v1.OffsetStore.PlanWindows:output_type -> twg.v1.PlanWindowsResponse
-	107, // 181: twg.v1.OffsetStore.ClaimWindow:output_type -> twg.v1.ClaimWindowResponse
-	109, // 182: twg.v1.OffsetStore.RenewWindow:output_type -> twg.v1.RenewWindowResponse
-	111, // 183: twg.v1.OffsetStore.CompleteWindow:output_type -> twg.v1.CompleteWindowResponse
-	113, // 184: twg.v1.OffsetStore.Streams:output_type -> twg.v1.StreamsResponse
-	116, // 185: twg.v1.OffsetStore.Prune:output_type -> twg.v1.PruneResponse
-	167, // [167:186] is the sub-list for method output_type
-	148, // [148:167] is the sub-list for method input_type
+	84,  // 152: twg.v1.Sink.Replay:input_type -> twg.v1.ReplayRequest
+	92,  // 153: twg.v1.Sink.Held:input_type -> twg.v1.HeldRequest
+	76,  // 154: twg.v1.Sink.ListRefused:input_type -> twg.v1.ListRefusedRequest
+	74,  // 155: twg.v1.Sink.ReadTable:input_type -> twg.v1.ReadTableRequest
+	88,  // 156: twg.v1.OffsetStore.Acquire:input_type -> twg.v1.AcquireRequest
+	91,  // 157: twg.v1.OffsetStore.Coverage:input_type -> twg.v1.CoverageRequest
+	95,  // 158: twg.v1.OffsetStore.Cursors:input_type -> twg.v1.CursorsRequest
+	97,  // 159: twg.v1.OffsetStore.Record:input_type -> twg.v1.RecordRequest
+	100, // 160: twg.v1.OffsetStore.Floors:input_type -> twg.v1.FloorsRequest
+	104, // 161: twg.v1.OffsetStore.Windows:input_type -> twg.v1.WindowsRequest
+	106, // 162: twg.v1.OffsetStore.PlanWindows:input_type -> twg.v1.PlanWindowsRequest
+	108, // 163: twg.v1.OffsetStore.ClaimWindow:input_type -> twg.v1.ClaimWindowRequest
+	110, // 164: twg.v1.OffsetStore.RenewWindow:input_type -> twg.v1.RenewWindowRequest
+	112, // 165: twg.v1.OffsetStore.CompleteWindow:input_type -> twg.v1.CompleteWindowRequest
+	114, // 166: twg.v1.OffsetStore.Streams:input_type -> twg.v1.StreamsRequest
+	116, // 167: twg.v1.OffsetStore.Prune:input_type -> twg.v1.PruneRequest
+	15,  // 168: twg.v1.Plugin.Describe:output_type -> twg.v1.DescribeResponse
+	21,  // 169: twg.v1.Plugin.Configure:output_type -> twg.v1.ConfigureResponse
+	37,  // 170: twg.v1.Source.Run:output_type -> twg.v1.SourceEvent
+	68,  // 171: twg.v1.Sink.Run:output_type -> twg.v1.SinkEvent
+	85,  // 172: twg.v1.Sink.Replay:output_type -> twg.v1.ReplayEvent
+	93,  // 173: twg.v1.Sink.Held:output_type -> twg.v1.CoverageResponse
+	77,  // 174: twg.v1.Sink.ListRefused:output_type -> twg.v1.RefusedRecord
+	75,  // 175: twg.v1.Sink.ReadTable:output_type -> twg.v1.TableValues
+	89,  // 176: twg.v1.OffsetStore.Acquire:output_type -> twg.v1.AcquireResponse
+	93,  // 177: twg.v1.OffsetStore.Coverage:output_type -> twg.v1.CoverageResponse
+	96,  // 178: twg.v1.OffsetStore.Cursors:output_type -> twg.v1.CursorsResponse
+	99,  // 179: twg.v1.OffsetStore.Record:output_type -> twg.v1.RecordResponse
+	101, // 180: twg.v1.OffsetStore.Floors:output_type -> twg.v1.FloorsResponse
+	105, // 181: twg.v1.OffsetStore.Windows:output_type -> twg.v1.WindowsResponse
+	107, // 182: twg.v1.OffsetStore.PlanWindows:output_type -> twg.v1.PlanWindowsResponse
+	109, // 183: twg.v1.OffsetStore.ClaimWindow:output_type -> twg.v1.ClaimWindowResponse
+	111, // 184: twg.v1.OffsetStore.RenewWindow:output_type -> twg.v1.RenewWindowResponse
+	113, // 185: twg.v1.OffsetStore.CompleteWindow:output_type -> twg.v1.CompleteWindowResponse
+	115, // 186: twg.v1.OffsetStore.Streams:output_type -> twg.v1.StreamsResponse
+	118, // 187: twg.v1.OffsetStore.Prune:output_type -> twg.v1.PruneResponse
+	168, // [168:188] is the sub-list for method output_type
+	148, // [148:168] is the sub-list for method input_type
 	148, // [148:148] is the sub-list for extension type_name
 	148, // [148:148] is the sub-list for extension extendee
 	0,   // [0:148] is the sub-list for field type_name
@@ -8945,7 +9081,7 @@ func file_twg_v1_twg_proto_init() {
 		(*SinkEvent_Pong)(nil),
 		(*SinkEvent_Flushed)(nil),
 	}
-	file_twg_v1_twg_proto_msgTypes[69].OneofWrappers = []any{
+	file_twg_v1_twg_proto_msgTypes[71].OneofWrappers = []any{
 		(*ReplayEvent_Batch)(nil),
 		(*ReplayEvent_Done)(nil),
 		(*ReplayEvent_Error)(nil),
@@ -8956,7 +9092,7 @@ func file_twg_v1_twg_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_twg_v1_twg_proto_rawDesc), len(file_twg_v1_twg_proto_rawDesc)),
 			NumEnums:      14,
-			NumMessages:   104,
+			NumMessages:   106,
 			NumExtensions: 0,
 			NumServices:   4,
 		},

@@ -286,6 +286,7 @@ const (
 	Sink_Replay_FullMethodName      = "/twg.v1.Sink/Replay"
 	Sink_Held_FullMethodName        = "/twg.v1.Sink/Held"
 	Sink_ListRefused_FullMethodName = "/twg.v1.Sink/ListRefused"
+	Sink_ReadTable_FullMethodName   = "/twg.v1.Sink/ReadTable"
 )
 
 // SinkClient is the client API for Sink service.
@@ -301,6 +302,8 @@ type SinkClient interface {
 	Held(ctx context.Context, in *HeldRequest, opts ...grpc.CallOption) (*CoverageResponse, error)
 	// Only with capability keeps_refused. It may run beside a session.
 	ListRefused(ctx context.Context, in *ListRefusedRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[RefusedRecord], error)
+	// Only with capability reads_tables. It may run beside a session.
+	ReadTable(ctx context.Context, in *ReadTableRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[TableValues], error)
 }
 
 type sinkClient struct {
@@ -372,6 +375,25 @@ func (c *sinkClient) ListRefused(ctx context.Context, in *ListRefusedRequest, op
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Sink_ListRefusedClient = grpc.ServerStreamingClient[RefusedRecord]
 
+func (c *sinkClient) ReadTable(ctx context.Context, in *ReadTableRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[TableValues], error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	stream, err := c.cc.NewStream(ctx, &Sink_ServiceDesc.Streams[3], Sink_ReadTable_FullMethodName, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	x := &grpc.GenericClientStream[ReadTableRequest, TableValues]{ClientStream: stream}
+	if err := x.ClientStream.SendMsg(in); err != nil {
+		return nil, err
+	}
+	if err := x.ClientStream.CloseSend(); err != nil {
+		return nil, err
+	}
+	return x, nil
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type Sink_ReadTableClient = grpc.ServerStreamingClient[TableValues]
+
 // SinkServer is the server API for Sink service.
 // All implementations must embed UnimplementedSinkServer
 // for forward compatibility.
@@ -385,6 +407,8 @@ type SinkServer interface {
 	Held(context.Context, *HeldRequest) (*CoverageResponse, error)
 	// Only with capability keeps_refused. It may run beside a session.
 	ListRefused(*ListRefusedRequest, grpc.ServerStreamingServer[RefusedRecord]) error
+	// Only with capability reads_tables. It may run beside a session.
+	ReadTable(*ReadTableRequest, grpc.ServerStreamingServer[TableValues]) error
 	mustEmbedUnimplementedSinkServer()
 }
 
@@ -406,6 +430,9 @@ func (UnimplementedSinkServer) Held(context.Context, *HeldRequest) (*CoverageRes
 }
 func (UnimplementedSinkServer) ListRefused(*ListRefusedRequest, grpc.ServerStreamingServer[RefusedRecord]) error {
 	return status.Error(codes.Unimplemented, "method ListRefused not implemented")
+}
+func (UnimplementedSinkServer) ReadTable(*ReadTableRequest, grpc.ServerStreamingServer[TableValues]) error {
+	return status.Error(codes.Unimplemented, "method ReadTable not implemented")
 }
 func (UnimplementedSinkServer) mustEmbedUnimplementedSinkServer() {}
 func (UnimplementedSinkServer) testEmbeddedByValue()              {}
@@ -475,6 +502,17 @@ func _Sink_ListRefused_Handler(srv interface{}, stream grpc.ServerStream) error 
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Sink_ListRefusedServer = grpc.ServerStreamingServer[RefusedRecord]
 
+func _Sink_ReadTable_Handler(srv interface{}, stream grpc.ServerStream) error {
+	m := new(ReadTableRequest)
+	if err := stream.RecvMsg(m); err != nil {
+		return err
+	}
+	return srv.(SinkServer).ReadTable(m, &grpc.GenericServerStream[ReadTableRequest, TableValues]{ServerStream: stream})
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type Sink_ReadTableServer = grpc.ServerStreamingServer[TableValues]
+
 // Sink_ServiceDesc is the grpc.ServiceDesc for Sink service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -502,6 +540,11 @@ var Sink_ServiceDesc = grpc.ServiceDesc{
 		{
 			StreamName:    "ListRefused",
 			Handler:       _Sink_ListRefused_Handler,
+			ServerStreams: true,
+		},
+		{
+			StreamName:    "ReadTable",
+			Handler:       _Sink_ReadTable_Handler,
 			ServerStreams: true,
 		},
 	},

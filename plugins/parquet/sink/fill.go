@@ -20,6 +20,9 @@ func (w *writer) add(ctx context.Context, b *sdk.Batch) error {
 		if rows[i], held[i], err = p.Take(w.missing(p.Span)); err != nil {
 			return err
 		}
+		if err := p.CheckUndivided(w.contracts, rows[i]); err != nil {
+			return err
+		}
 	}
 	w.open.add(b, held)
 	return w.open.body.add(ctx, b, rows)

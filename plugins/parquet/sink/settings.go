@@ -36,6 +36,7 @@ func (s Settings) capabilities() sdk.Capabilities {
 		Durable:         true,
 		Replayable:      !s.typed(),
 		KeepsRefused:    s.typed(),
+		ReadsTables:     s.typed() && len(s.contracts) == 1,
 		OffsetStore:     true,
 		OwnCoverage:     true,
 		Fencing:         true,

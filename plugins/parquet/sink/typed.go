@@ -80,6 +80,18 @@ func (s *Sink) ListRefused(ctx context.Context, q sdk.RefusedQuery, f func(*sdk.
 	return s.judge(set, listing, err)
 }
 
+// ReadTable implements sdk.TableReader, for a directory that has one contract.
+func (s *Sink) ReadTable(ctx context.Context, q sdk.TableQuery, f func([]string) error) error {
+	dir, set, err := s.open(ctx)
+	if err != nil {
+		return err
+	}
+	if dir.Tables == nil || len(set.contracts) != 1 || set.contracts[0].Name != q.Contract {
+		return sdk.Errorf(sdk.KindFatal, "read typed rows", "%q is not the directory's only contract", q.Contract)
+	}
+	return dir.Tables.ReadTables(ctx, q.Columns, f)
+}
+
 // checkTables keeps a host whose contracts do not fit from fencing one that runs.
 func (s *Sink) checkTables(ctx context.Context) error {
 	dir, set, err := s.open(ctx)

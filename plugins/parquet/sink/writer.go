@@ -20,11 +20,12 @@ import (
 // waits.
 type writer struct {
 	*sinkkit.Shell
-	log     *dirlog.Log
-	path    string
-	tables  *tablelog.Writer // nil: raw
-	newBody func() body
-	upkeep  *upkeep
+	log       *dirlog.Log
+	path      string
+	contracts []sdk.Contract
+	tables    *tablelog.Writer // nil: raw
+	newBody   func() body
+	upkeep    *upkeep
 	// judge is told how each file ended, and decides whether an error is fatal.
 	judge func(error) error
 
@@ -50,9 +51,10 @@ func newWriter(ctx context.Context, dir merge.Directory, set Settings, ses sdk.S
 	}
 	w := &writer{
 		log: dir.Log, path: set.Dir, newBody: rawBodies(dir.Log, opt), upkeep: newUpkeep(ctx, dir, set, opt), judge: judge,
-		wake:  make(chan struct{}, 1),
-		timer: sinkkit.NewTimer(ses, limits),
-		moved: make(chan struct{}),
+		wake:      make(chan struct{}, 1),
+		timer:     sinkkit.NewTimer(ses, limits),
+		contracts: set.contracts,
+		moved:     make(chan struct{}),
 	}
 	if set.typed() {
 		w.tables = dir.Tables.NewWriter(set.contracts, set.naming(), opt)

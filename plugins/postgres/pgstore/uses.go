@@ -71,6 +71,12 @@ func (st *Store) RefusedTables(ctx context.Context, conn *pgx.Conn, table string
 	return pgx.CollectRows(rows, pgx.RowTo[string])
 }
 
+// TablesOf returns the quoted names of the target's tables for a contract.
+func (st *Store) TablesOf(ctx context.Context, conn *pgx.Conn, contract string) ([]string, error) {
+	rows, _ := conn.Query(ctx, "select distinct format('%I.%I', schema, tables[1]) from "+st.uses()+" where target = $1 and contract = $2 and "+tableExists(1), st.target, contract)
+	return pgx.CollectRows(rows, pgx.RowTo[string])
+}
+
 // ForgetSQL is for a person who wants u to be forgotten.
 func (st *Store) ForgetSQL(u Use) string {
 	return fmt.Sprintf("delete from %s where target = %s and topic = %s and contract = %s;", st.uses(), Literal(u.Target), Literal(u.Topic), Literal(u.Contract))

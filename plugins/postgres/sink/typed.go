@@ -37,7 +37,7 @@ func (c *config) capabilities() sdk.Capabilities {
 		return caps
 	}
 	caps.Shapes, caps.Replayable, caps.KeepsRefused, caps.Upserts = []sdk.Shape{sdk.ShapeTable}, false, true, c.typed.Upsert
-	caps.Memory = c.set.typedMemory()
+	caps.Memory, caps.ReadsTables = c.set.typedMemory(), true
 	for _, table := range c.typed.Tables() {
 		if table != c.typed.Pattern.Table {
 			name := append(slices.Clone(c.name[:len(c.name)-1]), table)
@@ -75,13 +75,29 @@ func (c *config) openToWrite(ctx context.Context) (*opened, error) {
 	return o, nil
 }
 
-// ListRefused implements sdk.RefusedLister. Each call has a connection of its own.
+// ListRefused implements sdk.RefusedLister.
 func (s *Sink) ListRefused(ctx context.Context, q sdk.RefusedQuery, f func(*sdk.RefusedRecord) error) error {
+	return s.readTyped(ctx, "list refused records", func(o *opened) error {
+		tables, err := o.store.RefusedTables(ctx, o.conn, "")
+		if err != nil {
+			return err
+		}
+		return typedtable.ListRefused(ctx, o.conn, tables, q, f)
+	})
+}
+
+// ReadTable implements sdk.TableReader.
+func (s *Sink) ReadTable(ctx context.Context, q sdk.TableQuery, f func([]string) error) error {
+	return s.readTyped(ctx, "read typed rows", func(o *opened) error { return o.typed.ReadTable(ctx, q, f) })
+}
+
+// readTyped calls read in a transaction, on a connection of its own.
+func (s *Sink) readTyped(ctx context.Context, op string, read func(*opened) error) error {
 	cfg, err := s.config()
 	if err != nil {
 		return err
 	} else if cfg.typed == nil {
-		return sdk.Errorf(sdk.KindRejected, "list refused records", "only a sink with a mode keeps them")
+		return sdk.Errorf(sdk.KindRejected, op, "only a sink with a mode keeps them")
 	}
 	o, err := cfg.open(ctx)
 	if err != nil {
@@ -89,11 +105,5 @@ func (s *Sink) ListRefused(ctx context.Context, q sdk.RefusedQuery, f func(*sdk.
 	}
 	defer pgdial.Discard(o.conn)
 	defer cfg.dial.Watch(ctx, o.conn)()
-	return advise(pgx.BeginTxFunc(ctx, o.conn, pgx.TxOptions{BeginQuery: "begin read only" + limitStall(s.stall)}, func(pgx.Tx) error {
-		tables, err := o.store.RefusedTables(ctx, o.conn, "")
-		if err != nil {
-			return err
-		}
-		return typedtable.ListRefused(ctx, o.conn, tables, q, f)
-	}))
+	return advise(pgx.BeginTxFunc(ctx, o.conn, pgx.TxOptions{BeginQuery: "begin read only" + limitStall(s.stall)}, func(pgx.Tx) error { return read(o) }))
 }

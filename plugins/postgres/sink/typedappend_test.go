@@ -164,3 +164,13 @@ func TestTypedTableThatGatesWhileAnOldHostStillRebuildsIt(t *testing.T) {
 	gating.write(1, put(2, 2), put(3, 3))
 	r.want(amounts, "1|1 2|2 3|3")
 }
+
+func TestIndivisibleSpanIsNotWrittenInPart(t *testing.T) {
+	r := newTypedRig(t, "append")
+	r.contracts[0].Indivisible = true
+	h := r.start()
+	h.write(1, put(2, 2))
+	h.wantOutcome(h.batch(0, put(1, 1), put(2, 2)), sdk.Retryable, "counted a part")
+	h.write(1, put(2, 2))
+	r.want(amounts, "2|2")
+}

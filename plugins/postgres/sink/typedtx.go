@@ -17,10 +17,11 @@ import (
 // typedTx is one transaction on typed tables.
 type typedTx struct {
 	tx
-	inOrder bool
-	pieces  []*typedtable.Piece
-	ofPart  map[*sinkkit.Part][]*typedtable.Piece
-	// early are the spans that have come before their turn, with the reason.
+	inOrder   bool
+	contracts []sdk.Contract
+	pieces    []*typedtable.Piece
+	ofPart    map[*sinkkit.Part][]*typedtable.Piece
+	// early are the spans that have come before their turn or must be cut anew, with the reason.
 	early map[*sinkkit.Part]string
 	// lost is as in lane.build.
 	lost map[pgstore.Claim]string
@@ -57,7 +58,7 @@ func (l *typedLane) planAfterRefresh(ctx context.Context, jobs []*sinkkit.Job, s
 }
 
 func (l *typedLane) newTx(jobs []*sinkkit.Job) *typedTx {
-	t := &typedTx{tx: tx{jobs: jobs, changes: map[*pgstore.State]*pgstore.Change{}}, inOrder: l.cfg.typed.Upsert,
+	t := &typedTx{tx: tx{jobs: jobs, changes: map[*pgstore.State]*pgstore.Change{}}, inOrder: l.cfg.typed.Upsert, contracts: l.cfg.typed.Contracts,
 		ofPart: map[*sinkkit.Part][]*typedtable.Piece{}, early: map[*sinkkit.Part]string{}, lost: map[pgstore.Claim]string{}}
 	for _, j := range jobs {
 		for _, p := range j.Parts {
@@ -77,9 +78,11 @@ func (t *typedTx) addPart(p *sinkkit.Part, tables []*table.Rows, c *pgstore.Chan
 	taken.Merge(c.Add)
 	missing := t.wanted(taken, p.Interval())
 	rows, held, err := p.Take(missing)
-	switch end := taken.FirstHole(); {
+	switch end, divided := taken.FirstHole(), p.CheckUndivided(t.contracts, rows); {
 	case err != nil:
 		t.lost[claimOf(p)] = err.Error()
+	case divided != nil:
+		t.early[p] = divided.Error()
 	case t.inOrder && len(missing) > 0 && (p.Span.From > end || !slices.Equal(held, missing)):
 		t.early[p] = fmt.Sprintf("upsert takes %s in order, and position %d comes next", p.Span.Stream, end)
 	default:
