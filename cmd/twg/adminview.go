@@ -12,6 +12,7 @@ import (
 	"github.com/twg-io/twg/host/flow"
 	"github.com/twg-io/twg/host/pipeline"
 	"github.com/twg-io/twg/host/plugins"
+	"github.com/twg-io/twg/host/typed/trail"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -101,7 +102,7 @@ func streamView(st pipeline.StreamStatus, secrets *config.Secrets) view.Stream {
 func (p *looked) lane(s pipeline.SecondaryStatus, hide func(error) string) view.Lane {
 	l, b := &s.Live, &s.Backlog
 	v := view.Lane{
-		Name: s.Name, Live: p.run.Role != config.RoleRecovery && !l.Follows, Recovers: p.run.Role != config.RoleIngest, Open: l.Open,
+		Name: s.Name, Live: p.run.Role != config.RoleRecovery && !l.Follows, Recovers: p.run.rebuilds(s.Name), Open: l.Open,
 		BufferedBytes: l.Buffered, Delivered: l.Delivered, ShedBatches: l.Sheds, ShedRows: l.ShedRows, SetAside: l.SetAside + b.SetAside,
 		GivenUp: l.GivenUp, Restarts: l.Restarts,
 		Looked: b.At, Unclaimed: int64(b.Unclaimed), LivePositions: b.Live,
@@ -154,7 +155,7 @@ type pluginProcess struct {
 }
 
 // processesOf lists the processes that a pipeline was made of.
-func processesOf(p *checkedPipeline, cfg *pipeline.Config) []pluginProcess {
+func processesOf(p *checkedPipeline, cfg *pipeline.Config, holder *trail.Link) []pluginProcess {
 	var out []pluginProcess
 	add := func(part string, plugin any) {
 		if w, ok := plugin.(watchedSource); ok {
@@ -169,6 +170,9 @@ func processesOf(p *checkedPipeline, cfg *pipeline.Config) []pluginProcess {
 	for _, s := range cfg.Secondaries {
 		add("sink "+s.Name, s.Sink)
 		add("recovery "+s.Name, s.Recovery)
+	}
+	if s, ok := p.holder(); ok {
+		add("holder "+s.Name, holder.Sink)
 	}
 	return out
 }

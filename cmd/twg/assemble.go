@@ -29,9 +29,13 @@ func (r *run) prepare(ctx context.Context, l launcher, p *checkedPipeline, giveU
 	cfg.CommandArgs = r.app.commandArgs(r.config, p, r.File)
 	cfg.FlowControl.Memory = r.memory
 	cfg.FlowControl.Hung = func(err error) { endHung(r.app.stderr, r.about(&pipelineRun{checkedPipeline: p}, err)) }
+	cfg.MaxHeldPercent = r.maxRefusedPercent(p)
 	sinks := p.openTables(r.maxRefusedPercent(p), r.log)
 	sinks.attach(&cfg)
-	return &pipelineRun{checkedPipeline: p, pipe: pipeline.New(cfg), startup: start, processes: processesOf(p, &cfg),
+	if sinks.holder, err = p.attachHolder(ctx, l, &cfg); err != nil {
+		return nil, err
+	}
+	return &pipelineRun{checkedPipeline: p, pipe: pipeline.New(cfg), startup: start, processes: processesOf(p, &cfg, sinks.holder),
 		typed: sinks, drift: newDrift(p, r.secrets), listRefused: cfg.Command("refused", "list")}, nil
 }
 
@@ -92,7 +96,7 @@ func assemble(ctx context.Context, l launcher, p *checkedPipeline, start *startu
 		return cfg, cannotRun(p, gate, err)
 	}
 	for _, s := range p.secondaries() {
-		lane, err := secondary(ctx, l, p.Role, s)
+		lane, err := secondary(ctx, l, p, s)
 		if err != nil {
 			return cfg, cannotRun(p, s.plugin, err)
 		}
@@ -105,15 +109,15 @@ func assemble(ctx context.Context, l launcher, p *checkedPipeline, start *startu
 // secondary starts a secondary's plugin for each half of the work that this
 // host does: what is new and what is rebuilt have a process each, so that
 // neither waits for the other, or falls with it.
-func secondary(ctx context.Context, l launcher, role config.Role, s checkedSink) (pipeline.Secondary, error) {
-	out := pipeline.Secondary{Name: s.Name, Caps: s.plugin.caps, Buffer: s.Buffer, Attempts: s.Attempts}
+func secondary(ctx context.Context, l launcher, p *checkedPipeline, s checkedSink) (pipeline.Secondary, error) {
+	out := pipeline.Secondary{Name: s.Name, Caps: s.plugin.caps, Buffer: s.Buffer, Attempts: s.Attempts, ShedNotice: p.shedNotice(s)}
 	var err error
-	if role != config.RoleRecovery && !out.Caps.Upserts {
+	if p.Role != config.RoleRecovery && !out.Caps.Upserts {
 		if out.Sink, err = l.sink(ctx, s.plugin); err != nil {
 			return out, err
 		}
 	}
-	if role != config.RoleIngest {
+	if p.rebuilds(s.Name) {
 		out.Recovery, err = l.sink(ctx, s.plugin)
 	}
 	return out, err

@@ -70,7 +70,7 @@ func (a *app) checkParts(ctx context.Context, name string, asked parts) (*checke
 	}
 	onKill(l.kill)
 	defer l.close()
-	f.askPlugins(ctx, l, asked)
+	f.askPlugins(ctx, l, asked.withTables())
 	f.compileUnused(ctx)
 	if err := f.pinSchemas(ctx, a, l); err != nil {
 		return nil, err
@@ -98,13 +98,13 @@ func (f *checkedFile) pipeline(ctx context.Context, l launcher, p *config.Pipeli
 	out := &checkedPipeline{Pipeline: p}
 	out.contracts = f.compile(ctx, p.Contracts, out.routes())
 	if s := p.Source; s != nil && s.Plugin != "" && asked(p, nil) {
-		out.source = f.plugin(ctx, l, out, sdk.KindSource, s.Plugin, s.Settings, s.Problem)
+		out.source = f.plugin(ctx, l, out, sdk.KindSource, s.Plugin, s.Settings, nil, s.Problem)
 	}
 	sinks := make([]*sdk.Capabilities, len(p.Sinks))
 	for i, s := range p.Sinks {
 		k := checkedSink{Sink: s}
 		if s.Plugin != "" && asked(p, s) {
-			k.plugin = f.plugin(ctx, l, out, sdk.KindSink, s.Plugin, s.Settings, s.Problem)
+			k.plugin = f.plugin(ctx, l, out, sdk.KindSink, s.Plugin, s.Settings, out.contractsOf(s), s.Problem)
 		}
 		if k.plugin != nil {
 			f.diags = append(f.diags, config.CheckFileAge(p, s, k.plugin.caps)...)
@@ -133,7 +133,7 @@ func (p *checkedPipeline) gateCapabilities() *sdk.Capabilities {
 type problemFunc func(summary, detail string) config.Diagnostic
 
 // plugin starts a plugin and checks its settings. nil: it could not be asked.
-func (f *checkedFile) plugin(ctx context.Context, l launcher, of *checkedPipeline, kind sdk.PluginKind, name string, s *config.Settings, problem problemFunc) *checkedPlugin {
+func (f *checkedFile) plugin(ctx context.Context, l launcher, of *checkedPipeline, kind sdk.PluginKind, name string, s *config.Settings, contracts []sdk.Contract, problem problemFunc) *checkedPlugin {
 	proc, err := l.ask(ctx, name)
 	if err != nil {
 		f.missing++
@@ -148,9 +148,7 @@ func (f *checkedFile) plugin(ctx context.Context, l launcher, of *checkedPipelin
 	}
 	settings, diags := config.CheckSettings(s, p.description.Schema)
 	f.diags = append(f.diags, diags...)
-	if kind == sdk.KindSink && of.contracts != nil {
-		settings = settings.WithContracts(of.contracts.Set.Tables())
-	}
+	settings = settings.WithContracts(contracts)
 	caps, own := proc.Configure(settings)
 	f.diags = append(f.diags, s.FromPlugin(of.withoutEchoes(own))...)
 	if diags.HasErrors() || own.HasErrors() || !s.Complete() {

@@ -93,8 +93,8 @@ func (f *checkedFile) pinSchemas(ctx context.Context, a *app, l launcher) error 
 			return err
 		}
 		for i, s := range p.sinks {
-			if s.typed() && p.contracts != nil {
-				p.sinks[i].plugin = f.plugin(ctx, l, p, sdk.KindSink, s.Plugin, s.Settings, s.Problem)
+			if s.getsRows() && p.contracts != nil {
+				p.sinks[i].plugin = f.plugin(ctx, l, p, sdk.KindSink, s.Plugin, s.Settings, p.contractsOf(s.Sink), s.Problem)
 			}
 		}
 	}

@@ -26,6 +26,7 @@ type cli struct {
 	Top      topCmd      `cmd:"" help:"Watch a running host."`
 	Recover  recoverCmd  `cmd:"" help:"Rebuild what a secondary sink lacks from the primary-raw sink, now."`
 	Refused  refusedCmd  `cmd:"" help:"Look at the records that typed sinks have refused, and retry them."`
+	Audit    auditCmd    `cmd:"" help:"Show what was refused, by which rule, and how much of it was resolved."`
 	Skip     skipCmd     `cmd:"" help:"Save one record to a file and go on without it, or send it again."`
 	Reset    resetCmd    `cmd:"" help:"Start streams over, after showing what that repeats or deletes."`
 	Raw      rawCmd      `cmd:"" help:"Maintain the primary-raw sink."`

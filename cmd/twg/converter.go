@@ -23,6 +23,18 @@ func (c loadedContracts) NewConverter(upsert bool) typed.Converter {
 	return &converter{c.Set.NewConverter(mode), c.Set.Tables()}
 }
 
+// judgingContracts make no rows, and judge as the pipeline's tables do.
+type judgingContracts struct {
+	loadedContracts
+	upsert bool
+}
+
+func (c judgingContracts) NewConverter(bool) typed.Converter {
+	out := c.loadedContracts.NewConverter(c.upsert).(*converter)
+	out.cv.OnlyJudge = true
+	return out
+}
+
 type converter struct {
 	cv     *contract.Converter
 	tables []sdk.Contract

@@ -26,7 +26,12 @@ type checkedSink struct {
 // typed is false for a sink whose plugin was not asked.
 func (s checkedSink) typed() bool { return s.plugin != nil && s.plugin.caps.Typed() }
 
-func (p *checkedPipeline) hasTypedSink() bool { return slices.ContainsFunc(p.sinks, checkedSink.typed) }
+func (p *checkedPipeline) hasTypedSink() bool { return slices.ContainsFunc(p.sinks, p.converts) }
+
+// converts reports that records go through the contracts for s.
+func (p *checkedPipeline) converts(s checkedSink) bool {
+	return s.typed() && (s.Gates() || p.Follows(s.Sink))
+}
 
 // gate is the sink on whose word positions are committed.
 func (p *checkedPipeline) gate() checkedSink {
@@ -36,7 +41,7 @@ func (p *checkedPipeline) gate() checkedSink {
 func (p *checkedPipeline) secondaries() []checkedSink {
 	var out []checkedSink
 	for _, s := range p.sinks {
-		if !s.Gates() {
+		if p.Follows(s.Sink) {
 			out = append(out, s)
 		}
 	}
@@ -50,4 +55,13 @@ type parts func(*config.Pipeline, *config.Sink) bool
 // everyPart leaves out only the source of a host that never touches it.
 func everyPart(p *config.Pipeline, s *config.Sink) bool {
 	return s != nil || p.Role != config.RoleRecovery
+}
+
+// rebuilds reports that this host does the recovery of a secondary.
+func (p *checkedPipeline) rebuilds(sink string) bool {
+	return p.Role != config.RoleIngest && !p.skips(sink)
+}
+
+func (p *checkedPipeline) skips(sink string) bool {
+	return slices.ContainsFunc(p.Sinks, func(s *config.Sink) bool { return s.Name == sink && p.Skips(s) })
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -57,7 +58,9 @@ type pipelinePlan struct {
 	// Source is nil for a host that never touches it.
 	Source *pluginPlan `json:"source,omitempty"`
 	// Sink is the one that gates.
-	Sink        pluginPlan     `json:"sink"`
+	Sink pluginPlan `json:"sink"`
+	// Holder is an audit sink that gates too, and is no secondary.
+	Holder      *pluginPlan    `json:"holder,omitempty"`
 	Secondaries []pluginPlan   `json:"secondaries,omitempty"`
 	Recovery    *recoveryPlan  `json:"recovery,omitempty"`
 	Contracts   []contractPlan `json:"contracts,omitempty"`
@@ -113,7 +116,7 @@ func makePlan(f *checkedFile) (plan, error) {
 		if err != nil {
 			return plan{}, err
 		}
-		for _, s := range append(pp.Secondaries, pp.Sink) {
+		for _, s := range append(pp.Secondaries, pp.Sink, *cmp.Or(pp.Holder, &pluginPlan{})) {
 			for i, t := range s.Targets {
 				s.Targets[i] = f.config.Secrets.Hide(t)
 			}
@@ -158,6 +161,13 @@ func (out *pipelinePlan) addParts(p *checkedPipeline) (err error) {
 	}
 	if out.Sink, err = planSink(p, p.gate()); err != nil {
 		return err
+	}
+	if s, ok := p.holder(); ok && !p.Follows(s.Sink) {
+		holder, err := planSink(p, s)
+		if err != nil {
+			return err
+		}
+		out.Holder = &holder
 	}
 	for _, s := range p.secondaries() {
 		x, err := planSink(p, s)

@@ -44,6 +44,9 @@ func gatingCosts(p *checkedPipeline) []cost {
 }
 
 func refusedByGate(p *checkedPipeline) string {
+	if audit, ok := p.holder(); ok {
+		return heldText(p, audit)
+	}
 	if gate := p.gate(); gate.keepsRefused() {
 		return keptRefused(p, gate) + fmt.Sprintf(" A record of more than %s halts it too.", bytesText(p.MaxRecordBytes))
 	}
@@ -148,6 +151,9 @@ func optOuts(p *checkedPipeline) []string {
 		out = append(out, `on_gap = "continue": records that the source's server has removed are skipped, with an alarm.`)
 	}
 	for _, s := range p.secondaries() {
+		if p.Skips(s.Sink) {
+			out = append(out, skippedText(s))
+		}
 		if s.Durable != nil && !*s.Durable {
 			out = append(out, notDurable(p, s))
 		}

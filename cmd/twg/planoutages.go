@@ -23,7 +23,16 @@ func outages(p *checkedPipeline) []outage {
 	}
 	out := append(sourceOutages(p), gateOutages(p)...)
 	for _, s := range p.secondaries() {
-		out = append(out, secondaryDown(s, "none; rebuilt later"), secondaryEmptied(s))
+		down, emptied := secondaryDown(s, "none; rebuilt later"), secondaryEmptied(s)
+		if p.Skips(s.Sink) {
+			down.wait = "none; skipped"
+		}
+		if out = append(out, down); !s.IsTrail() {
+			out = append(out, emptied)
+		}
+	}
+	if s, ok := p.holder(); ok && !p.Follows(s.Sink) {
+		out = append(out, outage{fmt.Sprintf("%q down", s.Name), lostUnread(p), "MAYBE TWICE", "from the next refusal"})
 	}
 	return out
 }
@@ -71,6 +80,8 @@ func recordRefused(p *checkedPipeline) outage {
 	o := outage{fmt.Sprintf("%q refuses a record", p.gate().Name), lostNothing, notSentAgain, "halts until twg skip"}
 	if p.gate().keepsRefused() {
 		o.wait = refusedWait(p)
+	} else if s, ok := p.holder(); ok {
+		o.wait = fmt.Sprintf("until %q has it", s.Name)
 	} else if p.source.caps.Origin == sdk.OriginNonReplayable {
 		o.lost, o.wait = "IN FLIGHT", "halts and names it"
 	}

@@ -65,14 +65,17 @@ func pluginProcesses(p *checkedPipeline) []processMemory {
 	for _, s := range secondaries {
 		live, rebuilds := processOf(p, s.plugin, s.Buffer, 0), processOf(p, s.plugin, p.Recovery.Budget, 0)
 		switch {
-		case p.Role == config.RoleIngest && s.upserts():
-		case p.Role == config.RoleIngest:
+		case p.Role == config.RoleIngest && s.upserts(), p.Role == config.RoleRecovery && p.Skips(s.Sink):
+		case !p.rebuilds(s.Name):
 			out = append(out, live.named(s.Name, ""))
 		case p.Role == config.RoleRecovery || s.upserts():
 			out = append(out, rebuilds.named(s.Name, "recovery"))
 		default:
 			out = append(out, live.named(s.Name, "live"), rebuilds.named(s.Name, "recovery"))
 		}
+	}
+	if s, ok := p.holder(); ok {
+		out = append(out, processOf(p, s.plugin, 0, 0).named(s.Name, "holding"))
 	}
 	return out
 }

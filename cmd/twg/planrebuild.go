@@ -42,6 +42,9 @@ func emptied(s checkedSink) cost {
 	c := cost{When: fmt.Sprintf("the target of %q is emptied, restored or replaced", s.Name)}
 	if s.plugin.caps.OwnCoverage {
 		c.Cost = "It is noticed when the next session begins, and what is gone is rebuilt."
+		if s.IsTrail() {
+			c.Cost += " Today's contracts judge it then. LOSS: earlier verdicts, and records that only an audit trail held."
+		}
 		return c
 	}
 	c.Cost = "twg cannot detect this and does not resend the lost rows. Rename the sink to have everything sent again."

@@ -34,8 +34,13 @@ func (p pipelinePlan) writeSinks(b *strings.Builder, file string) {
 	}
 	fmt.Fprintf(b, "Pipeline %q (%s) %s\n", p.Name, file, job)
 	p.Sink.writeLine(b, gate)
+	if p.Holder != nil {
+		p.Holder.writeLine(b, "gates")
+	}
 	for _, s := range p.Secondaries {
-		if s.Mode != "" && len(p.Secondaries) > 1 { // no room for two lines each
+		if s.Role != "secondary" {
+			s.Plugin += " (" + s.Role + ")"
+		} else if s.Mode != "" && len(p.Secondaries) > 1 { // no room for two lines each
 			s.Plugin, s.tableLine = s.Plugin+" ("+s.Mode+")", ""
 		}
 		s.writeLine(b, "follows")

@@ -23,12 +23,12 @@ func (s checkedSink) mode() string {
 func (s checkedSink) upserts() bool { return s.mode() == "upsert" }
 
 func (s checkedSink) keepsRefused() bool {
-	return s.typed() && s.plugin.caps.KeepsRefused || s.plugin.caps.RefusedIn != ""
+	return !s.IsTrail() && (s.typed() && s.plugin.caps.KeepsRefused || s.plugin.caps.RefusedIn != "")
 }
 
 // tableLine says in a few words what a typed sink makes of records.
 func tableLine(p *checkedPipeline, s checkedSink) string {
-	if !s.typed() {
+	if !s.getsRows() {
 		return ""
 	}
 	what, key := count(len(p.Contracts), "contract"), "key"
@@ -56,7 +56,9 @@ func openOrder(p *checkedPipeline) (names []string) {
 
 func tableGuarantee(p *checkedPipeline) (out []string) {
 	for _, s := range p.sinks {
-		if s.typed() {
+		if s.IsTrail() {
+			out = append(out, trailText(p, s))
+		} else if s.typed() {
 			out = append(out, modeText(s))
 		}
 	}

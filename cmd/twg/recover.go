@@ -16,7 +16,8 @@ import (
 
 type recoverCmd struct {
 	storeFlags
-	Sink          string `help:"The secondary sink to rebuild." placeholder:"NAME" required:""`
+	Sink          string `help:"The secondary sink to rebuild." placeholder:"NAME"`
+	Rehydrate     bool   `help:"Rebuild the quarantine, including what hosts have skipped."`
 	From          *int64 `help:"Only from this position of each stream on." placeholder:"POSITION"`
 	To            *int64 `help:"Only below this position of each stream." placeholder:"POSITION"`
 	RetryRejected bool   `help:"Also resend records that the sink has rejected."`
@@ -86,6 +87,9 @@ type recoverResult struct {
 
 func (c *recoverCmd) request() (recoverRequest, error) {
 	r := recoverRequest{streams: streamPattern(c.Stream), to: sdk.MaxPosition, retryRejected: c.RetryRejected, orphans: c.Orphans}
+	if c.Sink == "" && !c.Rehydrate {
+		return r, usageError("missing flags: --sink=NAME or --rehydrate")
+	}
 	if c.From != nil {
 		r.from = *c.From
 	}
@@ -103,7 +107,7 @@ func (c *recoverCmd) Run(ctx context.Context, a *app) error {
 	if err != nil {
 		return err
 	}
-	f, err := c.openStores(ctx, a, func(_ *config.Pipeline, s *config.Sink) bool { return s != nil && s.Name == c.Sink })
+	f, err := c.openStores(ctx, a, func(_ *config.Pipeline, s *config.Sink) bool { return s != nil && c.chooses(s) })
 	if err != nil {
 		return err
 	}
@@ -116,6 +120,7 @@ func (c *recoverCmd) Run(ctx context.Context, a *app) error {
 	if err != nil {
 		return err
 	}
+	c.Sink = s.Name
 	show := newScreen(a.stderr)
 	parts, err := c.parts(ctx, f, p, s, a.newLogger(show, f.config.Secrets))
 	if err != nil {
@@ -130,24 +135,34 @@ func (c *recoverCmd) Run(ctx context.Context, a *app) error {
 		}
 	})
 	show.keep()
-	result.Tables = sinks.view()
+	result.Tables = sinks.viewOf(s.Name)
 	if err != nil {
 		return errors.Join(f.about(p, err), c.write(f.app, result))
 	}
 	if c.RetryRejected {
 		result.Refused = result.Rejected
 	}
-	return errors.Join(c.write(f.app, result), result.verdict(ctx))
+	if err = result.verdict(ctx); err == nil && s.IsTrail() {
+		_, err = f.updatedTrail(ctx, p, s, false)
+	}
+	return errors.Join(c.write(f.app, result), err)
+}
+
+func (c *recoverCmd) chooses(s *config.Sink) bool {
+	return fits(c.Sink, s.Name) && (!c.Rehydrate || s.Role == config.SinkQuarantine)
 }
 
 // secondary is the sink that is asked for.
 func (c *recoverCmd) secondary(p *checkedPipeline) (checkedSink, error) {
 	var names []string
 	for _, s := range p.secondaries() {
-		if s.Name == c.Sink {
+		if c.chooses(s.Sink) {
 			return s, c.fits(s)
 		}
 		names = append(names, s.Name)
+	}
+	if c.Rehydrate {
+		return checkedSink{}, usageError(`--rehydrate is for a sink with role = "quarantine", and pipeline %q has no such sink %s`, p.Name, c.Sink)
 	}
 	if p.gate().Name == c.Sink {
 		return checkedSink{}, usageError("sink %q gates, so there is no other sink to rebuild it from", c.Sink)

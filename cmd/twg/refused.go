@@ -41,25 +41,35 @@ func listsRefused(s checkedSink) bool { return s.keepsRefused() && s.plugin.caps
 // eachSink calls do for the chosen sinks. It returns a, with the file's secrets
 // hidden in its output.
 func (c *refusedFlags) eachSink(ctx context.Context, a *app, filter refusedFilter, do func(refusedStore, sdk.RefusedQuery) error) (*app, error) {
+	return c.withSinks(ctx, a, filter, c.chooses, func(sinks []refusedStore, q sdk.RefusedQuery) (err error) {
+		for i := 0; err == nil && i < len(sinks); i++ {
+			err = do(sinks[i], q)
+		}
+		return err
+	})
+}
+
+// withSinks is eachSink with all sinks at once, of which there is at least one.
+func (c *refusedFlags) withSinks(ctx context.Context, a *app, filter refusedFilter, asked parts, do func([]refusedStore, sdk.RefusedQuery) error) (*app, error) {
 	q, err := filter.query(time.Now())
 	if err != nil {
 		return nil, err
 	}
 	flags := storeFlags{Pipeline: c.Pipeline, ConnectTimeout: c.ConnectTimeout, File: c.File}
-	f, err := flags.openStores(ctx, a, c.chooses)
+	f, err := flags.openStores(ctx, a, asked)
 	if err != nil {
 		return nil, err
 	}
 	defer f.close()
 	sinks, err := c.sinksOf(f)
-	for i := 0; err == nil && i < len(sinks); i++ {
-		err = do(sinks[i], q)
+	if err == nil {
+		err = do(sinks, q)
 	}
 	return f.app, err
 }
 
 func (c *refusedFlags) chooses(p *config.Pipeline, s *config.Sink) bool {
-	return s != nil && len(p.Contracts) > 0 && (c.Sink == "" || c.Sink == s.Name)
+	return s != nil && !s.IsTrail() && len(p.Contracts) > 0 && (c.Sink == "" || c.Sink == s.Name)
 }
 
 func (c *refusedFlags) sinksOf(f *storeFile) (out []refusedStore, _ error) {
@@ -103,18 +113,22 @@ func (k refusedStore) start(ctx context.Context) (typed.Keeper, error) {
 // errEnough ends a list early, and is no failure.
 var errEnough = errors.New("enough")
 
-// list gives the sink --connect-timeout for each record.
 func (k refusedStore) list(ctx context.Context, q sdk.RefusedQuery, f func(*sdk.RefusedRecord) error) error {
 	sink, err := k.start(ctx)
 	if err != nil {
 		return err
 	}
+	return patiently(ctx, k, f, func(ctx context.Context, f func(*sdk.RefusedRecord) error) error { return sink.ListRefused(ctx, q, f) })
+}
+
+// patiently gives list --connect-timeout for each call of f.
+func patiently[T any](ctx context.Context, k refusedStore, f func(T) error, list func(context.Context, func(T) error) error) error {
 	limited, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	patience := cmp.Or(max(k.file.timeout, 0), math.MaxInt64)
 	timer := time.AfterFunc(patience, func() { cancel(fmt.Errorf("no answer within %s (--connect-timeout)", patience)) })
 	defer timer.Stop()
-	err = sink.ListRefused(limited, q, func(r *sdk.RefusedRecord) error {
+	err := list(limited, func(r T) error {
 		timer.Stop() // f may wait for a pager
 		defer timer.Reset(patience)
 		return f(r)

@@ -58,7 +58,7 @@ func (c *statusCmd) pipeline(ctx context.Context, f *storeFile, p *checkedPipeli
 	err = f.read(ctx, p, func(ctx context.Context) error {
 		s, err := readStanding(ctx, store, laneNames(p), streamPattern(c.Stream))
 		if err == nil {
-			out.fill(s)
+			out.fill(s, p.skips)
 		}
 		return err
 	})
@@ -149,6 +149,8 @@ type backlog struct {
 	// Live is missing above the live floors: on its way, or of streams that no
 	// host has.
 	Live int64 `json:"live"`
+	// Skipped is what the quarantine lacks until twg recover --rehydrate.
+	Skipped int64 `json:"skipped,omitempty"`
 	// Lost can no longer be rebuilt.
 	Lost  int64         `json:"lost"`
 	Sinks []sinkBacklog `json:"sinks"`
@@ -174,7 +176,7 @@ func newBacklog(t recovery.Total) backlog {
 	return out
 }
 
-func (p *pipelineStatus) fill(s *standing) {
+func (p *pipelineStatus) fill(s *standing, skips func(sink string) bool) {
 	p.Streams, p.Windows = []streamStatus{}, []windowStatus{}
 	for i, stream := range s.streams {
 		raw := s.raw[i]
@@ -187,13 +189,19 @@ func (p *pipelineStatus) fill(s *standing) {
 		p.Streams = append(p.Streams, x)
 	}
 	var sinks []recovery.SinkBacklog
+	var skipped int64
 	for _, l := range s.lanes {
 		for _, w := range l.windows {
 			p.Windows = append(p.Windows, newWindowStatus(l.name, w))
 		}
-		sinks = append(sinks, recovery.SinkBacklog{Lane: l.name, Backlog: s.backlog(l)})
+		b := s.backlog(l)
+		if skips(l.name) { // no host will work on it
+			skipped, b.Positions, b.Windows, b.Unclaimed = b.Positions, 0, 0, 0
+		}
+		sinks = append(sinks, recovery.SinkBacklog{Lane: l.name, Backlog: b})
 	}
 	p.Backlog = newBacklog(recovery.Sum(sinks))
+	p.Backlog.Skipped = skipped
 }
 
 func (l laneStream) status(sink string) laneStatus {

@@ -123,11 +123,14 @@ func (g backlog) write(b *strings.Builder, aside int64) {
 	if g.Lost > 0 {
 		fmt.Fprintf(b, "LOST: %s were pruned before every secondary had them.\n", groupedCount(g.Lost, "position"))
 	}
+	if g.Skipped > 0 {
+		fmt.Fprintf(b, "Skipped: the quarantine is incomplete for %s (twg recover --rehydrate).\n", groupedCount(g.Skipped, "position"))
+	}
 	if aside > 0 {
 		fmt.Fprintf(b, "Set aside: %s that a sink refused for good (twg recover --retry-rejected).\n", groupedCount(aside, "position"))
 	}
 	if g.Windows == 0 && g.Lag == 0 {
-		if g.Lost+aside > 0 {
+		if g.Lost+g.Skipped+aside > 0 {
 			b.WriteString("Nothing else is missing.\n")
 			return
 		}

@@ -8,12 +8,14 @@ import (
 	"github.com/twg-io/twg/host/admin/view"
 	"github.com/twg-io/twg/host/pipeline"
 	"github.com/twg-io/twg/host/typed"
+	"github.com/twg-io/twg/host/typed/trail"
 )
 
 // typedSinks are the typed sinks of a pipeline while a command writes to them.
 type typedSinks struct {
 	of     *checkedPipeline
 	tables map[string]*typed.Tables // by sink; nil for a raw one
+	holder *trail.Link              // nil: no records are held
 }
 
 // anyShare is a max_refused_percent that is never passed.
@@ -21,17 +23,19 @@ const anyShare = 100
 
 // openTables covers the sinks whose plugins were asked. Close the result.
 func (p *checkedPipeline) openTables(maxRefusedPercent float64, log *slog.Logger) typedSinks {
-	out := typedSinks{p, map[string]*typed.Tables{}}
-	for _, s := range p.sinks {
-		if s.typed() {
-			out.tables[s.Name] = typed.New(typed.Config{Name: s.Name, Caps: s.plugin.caps, Contracts: loadedContracts{p.contracts},
-				MaxRefusedPercent: maxRefusedPercent, Logger: log.With("pipeline", p.Name)})
+	out := typedSinks{of: p, tables: map[string]*typed.Tables{}}
+	for _, s := range p.sinksThat(p.converts) {
+		cfg := typed.Config{Name: s.Name, Caps: s.plugin.caps, Contracts: loadedContracts{p.contracts}, MaxRefusedPercent: maxRefusedPercent, Logger: log.With("pipeline", p.Name)}
+		if s.IsTrail() {
+			p.makeTrail(&cfg, s)
 		}
+		out.tables[s.Name] = typed.New(cfg)
 	}
 	return out
 }
 
 func (t typedSinks) close() {
+	t.holder.Close()
 	for _, tables := range t.tables {
 		tables.Close()
 	}
@@ -49,7 +53,7 @@ func (t typedSinks) view() (out []view.Table) {
 	if len(t.tables) == 0 {
 		return nil
 	}
-	for _, s := range t.of.sinks {
+	for _, s := range t.of.sinksThat(t.of.showsOutcomes) {
 		out = append(out, t.viewOf(s.Name)...)
 	}
 	return out

@@ -1,5 +1,6 @@
 # Every attribute of the host, most with their default, and what three plugins
-# offer besides. docs/config.md explains them. For contracts, see typed-postgres.hcl.
+# offer besides. docs/config.md explains them. For contracts, see typed-postgres.hcl,
+# and for quarantine and audit trail lanes.hcl.
 
 plugin_dir   = "./bin"
 memory_limit = "2GiB"
@@ -26,6 +27,7 @@ pipeline "orders" {
   shutdown_timeout = "25s"
   on_gap           = "fail"
   on_divergence    = "fail"
+  on_reject        = "halt"
   accept_loss      = []
 
   # Payments are few and should be committed one by one.

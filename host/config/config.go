@@ -77,6 +77,8 @@ type Pipeline struct {
 	ShutdownTimeout time.Duration
 	OnGap           OnGap
 	OnDivergence    OnDivergence
+	// OnReject is empty unless the file sets it.
+	OnReject OnReject
 	// AcceptLoss names source plugins whose records may be lost for good.
 	AcceptLoss []string
 	// Contracts are those that Routes name.
@@ -108,7 +110,8 @@ type Recovery struct {
 	// Budget bounds, in frame bytes, what is read from raw and not answered.
 	Budget int64
 	// Interval is how often holes are looked for.
-	Interval time.Duration
+	Interval   time.Duration
+	Quarantine QuarantineMode
 
 	place
 }
@@ -156,6 +159,9 @@ const (
 	SinkPrimaryRaw SinkRole = "primary-raw"
 	// SinkSecondary never gates.
 	SinkSecondary SinkRole = "secondary"
+	// SinkQuarantine gets the refused records, SinkAudit what became of all.
+	SinkQuarantine SinkRole = "quarantine"
+	SinkAudit      SinkRole = "audit"
 )
 
 // Sink is a sink block.
@@ -175,7 +181,7 @@ type Sink struct {
 }
 
 // Gates reports whether the source's position waits for this sink.
-func (s *Sink) Gates() bool { return s.Role != SinkSecondary }
+func (s *Sink) Gates() bool { return s.Role != SinkSecondary && !s.IsTrail() }
 
 // Gate returns the sink that gates, or nil where the file has errors.
 func (p *Pipeline) Gate() *Sink {
@@ -187,11 +193,11 @@ func (p *Pipeline) Gate() *Sink {
 	return nil
 }
 
-// Secondaries returns the sinks that do not gate.
+// Secondaries returns the sinks that are fed from the primary-raw one.
 func (p *Pipeline) Secondaries() []*Sink {
 	var out []*Sink
 	for _, s := range p.Sinks {
-		if !s.Gates() {
+		if p.Follows(s) {
 			out = append(out, s)
 		}
 	}

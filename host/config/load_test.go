@@ -40,7 +40,7 @@ func TestDefaults(t *testing.T) {
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got  %v\nwant %v", got, want)
 	}
-	if want := (Recovery{WindowRows: 500_000, WindowDuration: 5 * time.Minute, LeaseTTL: 30 * time.Second, Budget: 16 << 20, Interval: 5 * time.Second}); !reflect.DeepEqual(p.Recovery, want) {
+	if want := (Recovery{WindowRows: 500_000, WindowDuration: 5 * time.Minute, LeaseTTL: 30 * time.Second, Budget: 16 << 20, Interval: 5 * time.Second, Quarantine: QuarantineRehydrate}); !reflect.DeepEqual(p.Recovery, want) {
 		t.Errorf("recovery: got %+v, want %+v", p.Recovery, want)
 	}
 	if p.Gate() != p.Sinks[0] {

@@ -19,6 +19,8 @@ func CheckRoles(p *Pipeline, source *sdk.Capabilities, sinks []*sdk.Capabilities
 		case s.Gates():
 			c.gate(s, sinks[i])
 			c.checkResumable(source, s, sinks[i])
+		case s.IsTrail():
+			c.trail(s, sinks[i])
 		default:
 			c.secondary(s, sinks[i])
 		}

@@ -47,6 +47,9 @@ var pipelineAttributes = []attribute[*Pipeline]{
 	{"on_divergence", cty.String, "fail", func(p *Pipeline, v cty.Value) error {
 		return oneOf(&p.OnDivergence, v, OnDivergenceFail, OnDivergenceNewIncarnation)
 	}},
+	{"on_reject", cty.String, "", func(p *Pipeline, v cty.Value) error {
+		return oneOf(&p.OnReject, v, OnRejectHalt, OnRejectHold)
+	}},
 	{"accept_loss", cty.List(cty.String), "", func(p *Pipeline, v cty.Value) error {
 		for _, e := range v.AsValueSlice() {
 			p.AcceptLoss = append(p.AcceptLoss, e.AsString())
@@ -72,7 +75,7 @@ var sourceAttributes []attribute[*Source]
 
 var sinkAttributes = []attribute[*Sink]{
 	{"role", cty.String, "", func(s *Sink, v cty.Value) error {
-		return oneOf(&s.Role, v, SinkPrimaryRaw, SinkSecondary)
+		return oneOf(&s.Role, v, SinkPrimaryRaw, SinkSecondary, SinkQuarantine, SinkAudit)
 	}},
 	{"durable", cty.Bool, "", func(s *Sink, v cty.Value) error {
 		b := v.True()
@@ -105,6 +108,9 @@ var recoveryAttributes = []attribute[*Recovery]{
 	}},
 	{"interval", cty.String, "5s", func(r *Recovery, v cty.Value) error {
 		return setDuration(&r.Interval, v, 10*time.Millisecond, 24*time.Hour)
+	}},
+	{"quarantine", cty.String, "rehydrate", func(r *Recovery, v cty.Value) error {
+		return oneOf(&r.Quarantine, v, QuarantineRehydrate, QuarantineSkip)
 	}},
 }
 

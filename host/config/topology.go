@@ -21,6 +21,7 @@ func (d *decoder) topology(p *Pipeline) {
 	}
 	d.checkOneGate(p)
 	d.checkRecovery(p)
+	d.checkTrails(p)
 	for _, s := range p.Sinks {
 		d.checkDurable(s)
 		d.checkLane(s)
@@ -86,13 +87,13 @@ func (d *decoder) checkDurable(s *Sink) {
 	}
 }
 
-// reservedLanes are names under which coverage is kept already, or will be.
+// reservedLanes are names for raw and for the sinks with these roles.
 var reservedLanes = []string{sdk.LaneRaw, "quarantine", "audit"}
 
 // checkLane checks what only a secondary has: a lane of its own.
 func (d *decoder) checkLane(s *Sink) {
 	if !s.Gates() {
-		if slices.Contains(reservedLanes, s.Name) {
+		if slices.Contains(reservedLanes, s.Name) && s.Name != string(s.Role) {
 			d.problem(s.def, "Reserved name",
 				fmt.Sprintf("A secondary's coverage is kept under its name, and %q is kept for twg's own. Give the sink another name.", s.Name))
 		}

@@ -16,7 +16,7 @@ func (c *roleCheck) tables(source *sdk.Capabilities, sinks []*sdk.Capabilities) 
 		return
 	}
 	for i, caps := range sinks {
-		if typed(caps) {
+		if typed(caps) && !c.p.Sinks[i].IsTrail() {
 			c.typedSink(c.p.Sinks[i], caps)
 		}
 	}

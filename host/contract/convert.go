@@ -27,6 +27,8 @@ const (
 type Converter struct {
 	// MaxBytes, unless zero, is roughly how large the rows of one call may get.
 	MaxBytes int
+	// OnlyJudge leaves the clean rows out of the result, and out of what the set observes.
+	OnlyJudge bool
 
 	set      *Set
 	builders []*builder
@@ -142,7 +144,7 @@ func (cv *Converter) tooLarge(last bool) bool {
 func (cv *Converter) finish() (*sdk.Typed, Counts, error) {
 	typed := &sdk.Typed{Refused: append([]sdk.Refusal(nil), cv.refused...)}
 	for i, b := range cv.builders {
-		if b.rows == 0 {
+		if b.rows == 0 || cv.OnlyJudge {
 			continue
 		}
 		stream, err := b.encode(cv.set.newStream)

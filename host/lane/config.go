@@ -30,6 +30,8 @@ type Config struct {
 	// bytes.
 	Buffer int64
 	Weigh  func(*sdk.Batch) int64
+	// ShedNotice, if set, is logged as an error once a minute while the buffer overflows.
+	ShedNotice string
 	// Patient makes Drain wait for a new session if the last one left batches
 	// unanswered. Otherwise nobody delivers them until their streams are assigned again.
 	Patient bool

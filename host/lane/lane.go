@@ -33,6 +33,7 @@ type Lane struct {
 	draining    bool // new batches are shed
 	closed      bool // nothing more is recorded
 	stat        Status
+	noticedAt   time.Time // of Config.ShedNotice
 }
 
 // New returns a lane that does nothing until Run.

@@ -39,6 +39,7 @@ func (l *Lane) Offer(b *sdk.Batch, rows []sdk.RowRange) {
 	weight := l.cfg.Weigh(b)
 	if l.draining || l.bytes+weight > l.cfg.Buffer {
 		l.shed(rows)
+		l.noticeShed()
 		b.Release()
 		return
 	}
@@ -53,6 +54,16 @@ func (l *Lane) shed(rows []sdk.RowRange) {
 	l.stat.Sheds++
 	for _, r := range rows {
 		l.stat.ShedRows += int64(r.To - r.From)
+	}
+}
+
+const noticeEvery = time.Minute
+
+// noticeShed logs Config.ShedNotice if it is due. l.mu is held.
+func (l *Lane) noticeShed() {
+	if l.cfg.ShedNotice != "" && !l.draining && time.Since(l.noticedAt) >= noticeEvery {
+		l.noticedAt = time.Now()
+		l.log.Error(l.cfg.ShedNotice, "shed_so_far", l.stat.ShedRows)
 	}
 }
 

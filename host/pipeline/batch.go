@@ -61,7 +61,8 @@ func (p *Pipeline) liveSpans(it *item) ([]sdk.Span, error) {
 
 // track registers a batch with the gate and sends it.
 func (p *Pipeline) track(it *item, spans []sdk.Span) error {
-	if o := it.oversize; o != nil {
+	p.heldShare.earn(it.records, p.cfg.MaxHeldPercent)
+	if o := it.oversize; o != nil && !p.holdOversize(it) {
 		p.haltAtRecord(o.stream, o.position, p.whyTooLarge(it))
 		p.health.budget.release(it)
 		return nil

@@ -31,7 +31,8 @@ func (bu budget) charge(b *sdk.Batch) int64 { return bu.Charge(b.Bytes(), b.NumR
 
 // admit charges for an item and reports whether the source had credit for it.
 func (bu budget) admit(it *item) bool {
-	verdict := bu.Receive(it.batch.Bytes(), it.batch.Frame.NumRecords(), len(it.batch.Spans))
+	it.bytes, it.records = it.batch.Bytes(), it.batch.Frame.NumRecords()
+	verdict := bu.Receive(it.bytes, it.records, len(it.batch.Spans))
 	if verdict == flow.Oversized && it.oversize == nil {
 		it.oversize = largest(it.batch.Frame)
 	}
@@ -43,7 +44,7 @@ func (bu budget) release(it *item) {
 	if it.batch == nil {
 		return
 	}
-	bu.Release(it.batch.Bytes(), it.batch.Frame.NumRecords(), len(it.batch.Spans))
+	bu.Release(it.bytes, it.records, len(it.batch.Spans))
 	it.batch.Release()
 	it.batch = nil
 }

@@ -44,6 +44,10 @@ type Config struct {
 	SourceCaps sdk.Capabilities
 	// Tables is set if Sink is typed.
 	Tables *typed.Tables
+	// Hold, if set, takes the records that would otherwise halt the pipeline.
+	Hold typed.Hold
+	// MaxHeldPercent bounds their share of the records; 100 is no bound.
+	MaxHeldPercent float64
 	// Role, Secondaries and Recovery are for a Sink with the role primary-raw,
 	// which then must be an sdk.RecoveryStore and an sdk.Replayer.
 	Role        Role
@@ -96,7 +100,7 @@ func (c Config) withDefaults() Config {
 
 // Gate returns Sink, wrapped so that it accepts raw batches even if it is typed.
 func (c *Config) Gate() sdk.Sink {
-	return c.Tables.Wrap(c.Sink, typed.Use{Path: typed.Gating, Room: c.MemoryBudget})
+	return c.Tables.Wrap(c.Sink, typed.Use{Path: typed.Gating, Room: c.MemoryBudget, Hold: c.Hold})
 }
 
 func (c *Config) granularity(s sdk.Stream) sdk.Granularity {

@@ -20,9 +20,14 @@ type item struct {
 	rows    []sdk.RowRange        // per span, its rows in the frame
 	left    [][]coverage.Interval // per span, what still has to become durable
 	// inFlight counts the sends that the sink has not fully answered.
-	inFlight int
-	attempts int
-	oversize *oversize
+	inFlight  int
+	attempts  int
+	oversize  *oversize
+	holding   int // how many calls of Config.Hold it waits for
+	heldSince time.Time
+	// bytes and records are those that it arrived with, and was charged for.
+	bytes   int64
+	records int
 }
 
 // newItem checks that b's rows are grouped by stream, ascend, and lie inside

@@ -24,7 +24,7 @@ func (sec *secondaries) addLanes(b budget) {
 			Sent: m.sent, Answered: m.answered,
 			Name: s.Name, Pipeline: sec.cfg.Name, Owner: sec.cfg.Owner, Sink: sec.liveSink(s), Follows: s.Caps.Upserts, DurableFlush: s.Caps.FlushesLater(), Store: store,
 			Check: sec.coverageCheck(s, s.Sink), CheckEvery: recovery.CheckEvery,
-			Buffer: s.buffer(), Weigh: b.charge, Attempts: s.attempts(),
+			Buffer: s.buffer(), ShedNotice: s.ShedNotice, Weigh: b.charge, Attempts: s.attempts(),
 			MaxAckDelay: sec.cfg.MaxAckDelay, FileAge: s.FileAge, Patient: sec.cfg.UntilCaughtUp, Limits: sec.cfg.Limits, Logger: sec.log,
 		})
 		sec.lanes = append(sec.lanes, meteredLane{l, m})
@@ -108,8 +108,12 @@ func (sec *secondaries) offer(it *item, outcomes []sdk.Outcome, runs runProgress
 			l.Offer(&sdk.Batch{Frame: it.batch.Frame, IDs: it.batch.IDs, Spans: spans, Free: it.frame.release}, rows)
 		}
 	}
-	for _, s := range it.batch.Spans { // a receipt that completes a batch moves all of its streams
-		sec.advance(s.Stream, s.Run, runs)
+}
+
+// advanceAll follows a receipt, which moves all streams of the batch if it completes it.
+func (sec *secondaries) advanceAll(it *item, runs runProgress) {
+	for i := 0; len(sec.lanes) > 0 && i < len(it.batch.Spans); i++ {
+		sec.advance(it.batch.Spans[i].Stream, it.batch.Spans[i].Run, runs)
 	}
 }
 

@@ -88,7 +88,7 @@ func (o *outbound) remove(it *item) {
 // send queues what is left of an item. Without a session, or during a rewind, the
 // item waits for sendAll.
 func (o *outbound) send(it *item) {
-	if o.ses == nil || it.batch == nil || o.rewinding() {
+	if o.ses == nil || it.batch == nil || it.holding > 0 || o.rewinding() {
 		return
 	}
 	faultpoint.Hit("track")

@@ -20,6 +20,10 @@ type Pipeline struct {
 	health      *health
 	secondaries *secondaries
 	watchdog    watchdog
+	heldShare   heldShare
+
+	// goWrite runs f off the loop, with a context that ends when nothing more is written.
+	goWrite func(f func(context.Context))
 
 	stopSink chan struct{} // closed to end the sink's session gracefully
 	sinkDone chan struct{} // closed when that session has ended
@@ -72,6 +76,7 @@ func (p *Pipeline) ingest(ctx context.Context) error {
 	reading, stopReading := context.WithCancel(end)
 	writing, stopWriting := context.WithCancel(end)
 	p.shutdown.abandon = abandon
+	p.goWrite = func(f func(context.Context)) { p.wg.Go(func() { f(writing) }) }
 	p.wg.Go(func() { p.runSource(reading, end) })
 	p.wg.Go(func() { defer close(p.sinkDone); p.runSink(writing, end) })
 	p.secondaries.start(writing)

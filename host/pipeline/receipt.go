@@ -10,7 +10,7 @@ import (
 )
 
 // onReceipt handles the sink's answer to a batch. Durable spans move the gate,
-// retryable ones are resent, fenced ones are given up, and rejected ones halt.
+// retryable ones are resent, fenced ones are given up, and rejected ones are held or halt.
 func (p *Pipeline) onReceipt(ses *session, r sdk.Receipt) {
 	if !p.out.isCurrent(ses) {
 		return // the transport has already reported this as an error
@@ -27,6 +27,7 @@ func (p *Pipeline) onReceipt(ses *session, r sdk.Receipt) {
 		p.onOutcome(it, &r.Outcomes[i])
 	}
 	p.secondaries.offer(it, r.Outcomes, p.assigned)
+	p.secondaries.advanceAll(it, p.assigned)
 	it.inFlight--
 	p.out.releaseOrRetry(it, p.health.writes.err)
 }
@@ -55,7 +56,9 @@ func (p *Pipeline) onOutcome(it *item, o *sdk.Outcome) {
 	case sdk.Retryable:
 		p.assigned.pauseForSchema(o)
 	case sdk.Rejected:
-		p.haltRejected(o)
+		if !p.holdRejected(it, i, o) {
+			p.haltRejected(o)
+		}
 	case sdk.Fenced:
 		it.left[i] = nil
 		p.assigned.fenced(o.Run, it.batch.Spans[i].Epoch, o.Reason)

@@ -38,6 +38,8 @@ type Secondary struct {
 	// Buffer bounds the bytes of frames that the lane holds; zero is
 	// DefaultLaneBuffer. A full one sheds.
 	Buffer int64
+	// ShedNotice is as in lane.Config.
+	ShedNotice string
 	// Attempts is how often a batch that the sink refused is sent before the
 	// lane gives it up, for recovery to send again; zero is
 	// DefaultLaneAttempts.

@@ -113,6 +113,8 @@ func (o *outbound) wait(s *Status, fileAge time.Duration) Wait {
 		return Wait{Reason: "the sink is still opening", Since: latest(o.created, o.history.closedAt), Vague: true}
 	case len(o.items) == 0:
 		return Wait{}
+	case o.items[0].holding > 0:
+		return Wait{Reason: "a record that it cannot take is waiting for the audit sink", Since: o.items[0].heldSince}
 	case s.Flow.WriteError != nil && o.items[0].attempts > 0:
 		return Wait{Reason: s.Flow.WriteError.Error(), Since: s.Flow.WriteFailing, Until: o.history.retryAt, Vague: true}
 	}

@@ -42,7 +42,7 @@ func (w *writer) receipt(r sdk.Receipt) {
 			w.caller.Fail(sdk.Errorf(sdk.KindRetryable, "talk to the sink", "a receipt for [%d,%d) of %s in batch %d, which is not open there", o.From, o.Next, o.Stream, r.Seq))
 			return
 		}
-		if p.of != nil && w.settle(p, w.tables.heed(o, s.whole)) {
+		if p.of != nil && w.settle(p, w.tables.rejectKept(w.tables.heed(o, s.whole))) {
 			complete = append(complete, p.of)
 		}
 	}

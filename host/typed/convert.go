@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 
 	"github.com/twg-io/twg/sdk"
@@ -37,7 +36,7 @@ type conversion struct {
 // nextPart converts the beginning of todo and returns the rest. Pieces of streams
 // that wait for a schema are in neither: they are answered as retryable.
 func (w *writer) nextPart(ctx context.Context, v frame.View, todo []piece) (*part, []piece, error) {
-	c := conversion{w, v, todo, math.MaxInt, maxPartBytes}
+	c := conversion{w, v, todo, w.borders.first(v, todo), maxPartBytes}
 	for ctx.Err() == nil {
 		c.todo = slices.DeleteFunc(c.todo, w.postpone)
 		head, rest := cut(c.todo, v, c.below)

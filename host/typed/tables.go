@@ -22,6 +22,9 @@ type Config struct {
 	// MaxRefusedPercent bounds the share of refused live records; 100 is no bound.
 	MaxRefusedPercent float64
 	Logger            *slog.Logger
+	// Recast is set for a quarantine or an audit trail, Indivisible as in its contract.
+	Recast      Recast
+	Indivisible bool
 }
 
 // Tables is what all sessions with one typed sink share. It is safe for concurrent
@@ -73,6 +76,8 @@ type Use struct {
 	Room int64
 	// Alarm is needed on the path Live.
 	Alarm func(string)
+	// Hold may be set on the path Gating.
+	Hold Hold
 }
 
 // Wrap returns a sink that takes raw batches. It has none of the optional
@@ -93,6 +98,7 @@ type wrapped struct {
 
 func (s wrapped) Open(ctx context.Context, ses sdk.Session) (sdk.Writer, error) {
 	w := newWriter(s.tables, s.use, ses)
+	w.borders = newBorders(&s.tables.cfg, s.Sink)
 	ses.Report, ses.Flushed, ses.Granularity = w.receipt, w.flushed, sdk.GranularityBatch
 	var err error
 	if w.sink, err = s.Sink.Open(ctx, ses); err != nil {

@@ -38,7 +38,7 @@ func (t *Tables) tooMany(r ratio) *ShareError {
 
 // vet says why a part must not be sent.
 func (w *writer) vet(v frame.View, p *part) error {
-	homeless := len(p.typed.Refused) > 0 && !w.tables.cfg.Caps.KeepsRefused
+	homeless := len(p.typed.Refused) > 0 && !w.tables.cfg.Caps.KeepsRefused && w.use.Hold == nil
 	switch {
 	case w.use.Path == Gating && homeless:
 		return newRecordError(v, p.typed.Refused[0])

@@ -18,6 +18,7 @@ type writer struct {
 
 	// Owned by Write.
 	converter Converter
+	borders   *borders
 	builder   frame.Builder
 	last      uint64 // the newest typed batch
 
@@ -48,6 +49,9 @@ func newWriter(t *Tables, use Use, caller sdk.Session) *writer {
 func (w *writer) Write(ctx context.Context, b *sdk.Batch) error {
 	raw := *b // b is the caller's again with its last outcome
 	todo, err := piecesOf(&raw)
+	if err == nil {
+		err = w.borders.refresh(ctx, raw.Spans)
+	}
 	for err == nil && len(todo) > 0 {
 		var p *part
 		if p, todo, err = w.nextPart(ctx, raw.Frame, todo); err == nil {
@@ -58,8 +62,8 @@ func (w *writer) Write(ctx context.Context, b *sdk.Batch) error {
 }
 
 func (w *writer) send(ctx context.Context, raw *sdk.Batch, p *part, last bool) error {
-	if err := w.vet(raw.Frame, p); err != nil {
-		return w.halt(ctx, err)
+	if err := w.placeRefused(ctx, raw, p); err != nil {
+		return err
 	}
 	b, err := w.compose(raw, p)
 	if err != nil {
@@ -76,6 +80,17 @@ func (w *writer) send(ctx context.Context, raw *sdk.Batch, p *part, last bool) e
 		return err
 	}
 	return w.sink.Write(ctx, b)
+}
+
+// placeRefused sees to it that the part's refused records end up somewhere.
+func (w *writer) placeRefused(ctx context.Context, raw *sdk.Batch, p *part) error {
+	if err := w.recast(raw, p); err != nil {
+		return err
+	}
+	if err := w.vet(raw.Frame, p); err != nil {
+		return w.halt(ctx, err)
+	}
+	return w.hold(ctx, raw, p)
 }
 
 func (w *writer) track(b *sdk.Batch, p *part) {

@@ -37,7 +37,7 @@ var rules = []rule{
 	{
 		"Arrow and CEL are large, and neither a raw plugin nor the host's core may have to link them",
 		func(pkg string) bool {
-			return below("sdk", "internal", "host")(pkg) && except("sdk/table", "sdk/plugintest", "host/contract")(pkg) || pkg == "host/contract/spec"
+			return below("sdk", "internal", "host")(pkg) && except("sdk/table", "sdk/plugintest", "host/contract", "host/typed/trail")(pkg) || pkg == "host/contract/spec"
 		},
 		func(_, imp string) bool {
 			return below("github.com/apache/arrow-go", "cel.dev", "./sdk/table", "./host/contract")(imp) && imp != "./host/contract/spec"

@@ -22,6 +22,7 @@ func TestExamples(t *testing.T) {
 	s := startServers(t, fake.URL)
 	s.run(t, withRegistry)
 	s.run(t, cases{"earthquakes": earthquakes, "protobuf": protobuf})
+	s.run(t, withTrails)
 }
 
 type cases map[string]func(*world)

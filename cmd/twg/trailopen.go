@@ -1,0 +1,112 @@
+package main
+
+import (
+	"context"
+
+	"github.com/twg-io/twg/host/typed/trail"
+	"github.com/twg-io/twg/sdk"
+)
+
+// openTrail is a quarantine or audit trail whose cases a command has read.
+type openTrail struct {
+	refusedStore
+	trail.Reconciler
+	link *trail.Link
+	// standing is raw's, from before the cases were read; nil for a trail that only holds.
+	standing *standing
+	resolved int64 // by this command
+}
+
+func (f *storeFile) openTrail(ctx context.Context, p *checkedPipeline, s checkedSink) (_ *openTrail, err error) {
+	t := &openTrail{refusedStore: refusedStore{f, p, s}}
+	t.Trail, t.Cases = p.trail(s.Sink), trail.Cases{}
+	t.Judged = func(sdk.Stream, int64) bool { return false }
+	if t.link, err = p.link(ctx, f.launcher, s, f.log); err != nil {
+		return nil, err
+	}
+	t.link.Patience = f.timeout
+	return t, nil
+}
+
+// findTables looks up what the trail and the tables hold. It comes before readCases.
+func (t *openTrail) findTables(ctx context.Context) error {
+	p := t.pipeline
+	if !p.Follows(t.sink.Sink) {
+		return t.findGate(ctx)
+	}
+	store, err := t.file.store(ctx, p)
+	if err != nil {
+		return err
+	}
+	err = t.file.read(ctx, p, func(ctx context.Context) (err error) {
+		t.standing, err = readStanding(ctx, store, []string{t.sink.Name}, streamPattern(""))
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	for _, s := range p.sinksThat(checkedSink.getsRows) {
+		t.addTable(s, store, s.Name)
+	}
+	return nil
+}
+
+func (t *openTrail) findGate(ctx context.Context) error {
+	gate := t.pipeline.gate()
+	if !listsRefused(gate) {
+		return nil
+	}
+	sink, err := t.file.launcher.sink(ctx, gate.plugin)
+	if store, ok := sink.(sdk.OffsetStore); ok {
+		t.addTable(gate, store, sdk.LaneRaw)
+	}
+	return err
+}
+
+// addTable leaves out a sink whose refused records cannot be read.
+func (t *openTrail) addTable(s checkedSink, store sdk.OffsetStore, lane string) {
+	table := trail.Table{Held: func(ctx context.Context, streams []sdk.Stream) (trail.Coverage, error) {
+		return t.held(ctx, store, lane, streams)
+	}}
+	if listsRefused(s) {
+		table.Refused = func(ctx context.Context, f func(*sdk.RefusedRecord) error) error {
+			return refusedStore{t.file, t.pipeline, s}.list(ctx, sdk.RefusedQuery{}, f)
+		}
+	}
+	if listsRefused(s) || !s.keepsRefused() {
+		t.Tables = append(t.Tables, table)
+	}
+}
+
+func (t *openTrail) held(ctx context.Context, store sdk.OffsetStore, lane string, streams []sdk.Stream) (trail.Coverage, error) {
+	out := trail.Coverage{}
+	return out, t.file.read(ctx, t.pipeline, func(ctx context.Context) error {
+		got, err := store.Coverage(ctx, lane, streams)
+		for _, c := range got {
+			out[c.Stream] = c.Set
+		}
+		return err
+	})
+}
+
+func (l laneStanding) coverage() trail.Coverage {
+	out := trail.Coverage{}
+	for _, s := range l.streams {
+		out[s.stream] = s.held
+	}
+	return out
+}
+
+func (t *openTrail) readCases(ctx context.Context) (err error) {
+	if t.sink.plugin.caps.ReadsTables {
+		t.Cases, err = t.Trail.ReadCases(ctx, t)
+	}
+	return err
+}
+
+// ReadTable is the sink's, with --connect-timeout for each row.
+func (t *openTrail) ReadTable(ctx context.Context, q sdk.TableQuery, f func([]string) error) error {
+	return patiently(ctx, t.refusedStore, f, func(ctx context.Context, f func([]string) error) error {
+		return t.link.Sink.(sdk.TableReader).ReadTable(ctx, q, f)
+	})
+}
