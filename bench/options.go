@@ -55,6 +55,7 @@ var allCases = []benchCase{
 	{appendRow + "-postgres", ordersTopic, "none", postgresSink, appendRow},
 	{upsertRow, ordersTopic, "none", postgresSink, upsertRow},
 	{appendRow + "-parquet", ordersTopic, "none", parquetSink, appendRow},
+	{lanesRow, ordersTopic, "none", postgresSink, lanesRow},
 	{zerobusRow, "plain", "none", "", zerobusRow},
 }
 

@@ -94,6 +94,8 @@ func (h *harness) measureScenario(ctx context.Context, c benchCase) (scenario, e
 		run, conclude = h.decodePair, concludeDecode
 	case rulesRow:
 		run, conclude = h.rulesPair, concludeRules
+	case lanesRow:
+		run, conclude = h.lanesPair, concludeLanes
 	case appendRow:
 		run, conclude = h.appendPair, concludeTyped(ofRaw)
 	case upsertRow:

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -14,12 +15,14 @@ type topology struct {
 	role        string // of the host
 	topics      []string
 	secondaries []secondary
+	contract    string // the block of the contract "orders", if there is one
 }
 
 // secondary is a sink that does not gate.
 type secondary struct {
 	name, plugin string
 	config       string // its settings, a line each
+	role, buffer string // empty: a secondary with 64 MiB
 }
 
 // rawFirstText bounds records and producers' batches, which are small here: the
@@ -53,8 +56,8 @@ const rawFirstText = `pipeline "bench" {
 `
 
 const secondaryText = `  sink %q %q {
-    role   = "secondary"
-    buffer = "64MiB"
+    role   = %q
+    buffer = %q
     config {
 %s    }
   }
@@ -65,12 +68,15 @@ const secondaryText = `  sink %q %q {
 func (h *harness) writeFile(t task, top topology) (string, error) {
 	var sinks strings.Builder
 	for _, s := range top.secondaries {
-		fmt.Fprintf(&sinks, secondaryText, s.plugin, s.name, s.config)
+		fmt.Fprintf(&sinks, secondaryText, s.plugin, s.name, cmp.Or(s.role, "secondary"), cmp.Or(s.buffer, "64MiB"), s.config)
+	}
+	if top.contract != "" {
+		sinks.WriteString("  contract = \"orders\"\n")
 	}
 	h.files++
 	file := filepath.Join(t.dir, fmt.Sprintf("raw-first-%d.hcl", h.files))
 	text := fmt.Sprintf(rawFirstText, top.role, t.address, quoted(top.topics), t.group, h.database.server.DSN(""), tableName, sinks.String())
-	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
+	if err := os.WriteFile(file, []byte(top.contract+text), 0o644); err != nil {
 		return "", fmt.Errorf("write pipeline file: %w", err)
 	}
 	return file, nil
@@ -82,7 +88,7 @@ func (h *harness) twg(ctx context.Context, args ...string) *exec.Cmd {
 
 // lake is a secondary of Parquet files in a directory of the run's.
 func lake(t task, name string) secondary {
-	return secondary{name, "parquet", fmt.Sprintf("      dir = %q\n      max_file_rows = %d\n", lakeDir(t, name), t.options.RowsPerFile)}
+	return secondary{name: name, plugin: "parquet", config: fmt.Sprintf("      dir = %q\n      max_file_rows = %d\n", lakeDir(t, name), t.options.RowsPerFile)}
 }
 
 func lakeDir(t task, name string) string { return filepath.Join(t.dir, name) }
@@ -96,7 +102,7 @@ func bringBack(t task, name string) error { return os.Remove(lakeDir(t, name)) }
 // copyTable is a secondary of a table in a database of its own, on the same
 // server.
 func copyTable(dsn, name, table string) secondary {
-	return secondary{name, "postgres", fmt.Sprintf("      dsn = %q\n      table = %q\n", dsn, table)}
+	return secondary{name: name, plugin: "postgres", config: fmt.Sprintf("      dsn = %q\n      table = %q\n", dsn, table)}
 }
 
 // nowhere is where no database answers: port 1 has no server.

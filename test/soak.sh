@@ -17,6 +17,7 @@ kills_raw_first() { faults -kills 100 -topology raw-first; }
 kills_append() { faults -kills 100 -topology typed -mode append -rate 400; }
 kills_upsert() { faults -kills 100 -topology typed -mode upsert -hosts 2 -rate 400; }
 kills_typed_secondaries() { faults -kills 100 -topology raw-first -mode upsert -rate 300; }
+kills_lanes() { faults -kills 200 -topology lanes -rate 200; }
 # Tests with the tag "soak" have names that begin with TestSoak.
 slow_tests() { go test -tags services,soak -timeout 30m -run '^TestSoak' $(git grep -lE '^//go:build .*soak' -- '*.go' | xargs dirname | sort -u | sed 's|^|./|'); }
 race() { go test -race -short ./host/contract ./host/contract/{registry,sample,schemas}; }
@@ -24,6 +25,7 @@ world() { GOGC=400 go test ./host/pipeline -run 'World$' -steps 1000000 -seed "$
 mutants() { test/mutants.sh all; }
 
 test/setup.sh chromium
+step kills_lanes
 step kills_typed_secondaries
 step kills_postgres
 step mutants

@@ -15,6 +15,7 @@ import (
 // laneVerdict is what a run has shown of the secondaries.
 type laneVerdict struct {
 	copy, lake *verify.Rows
+	refusals   []namedRows
 	others     []verify.Findings
 	looks      int
 	ended      int // completions of windows
@@ -32,7 +33,7 @@ func (r *run) awaitRebuilt(ctx context.Context) {
 	begun := time.Now()
 	missing, windows, err := 0, 0, error(nil)
 	for time.Since(begun) < rebuiltWithin && ctx.Err() == nil {
-		if missing, windows, err = t.Backlog(ctx, copyLane, lakeLane); err == nil && missing == 0 && windows == 0 {
+		if missing, windows, err = t.Backlog(ctx, append(r.opt.refusalLanes(), copyLane, lakeLane)...); err == nil && missing == 0 && windows == 0 {
 			r.tally.rebuilt = time.Since(begun)
 			return
 		}
@@ -64,8 +65,12 @@ func (r *run) readLanes(ctx context.Context, id verify.Topic, records []verify.R
 	defer r.lanes.mu.Unlock()
 	v.looks = r.lanes.looks
 	v.others = append(v.others, r.lanes.cover, r.lanes.rules, r.lanes.unfenced)
+	for _, name := range r.opt.refusalLanes() {
+		v.refusals = append(v.refusals, namedRows{name, verify.NewRows(id, records)})
+	}
 	if r.opt.typed() {
-		return v, errors.Join(r.compareOrders(ctx, t, table.Copy, v.copy, records, whole), r.compareOrderFiles(ctx, v.lake, records, whole))
+		return v, errors.Join(r.compareOrders(ctx, t, table.Copy, v.copy, records, whole), r.compareOrderFiles(ctx, v.lake, records, whole),
+			compareRefusals(ctx, t, v.refusals, records, whole), r.compareOutcomes(ctx, t, records, whole))
 	}
 	err = t.Rows(ctx, table.Copy, func(rows []verify.Row) { v.copy.Add("the copy", rows) })
 	seen := r.readLake(v)
@@ -118,7 +123,9 @@ type namedRows struct {
 	rows *verify.Rows
 }
 
-func (v *laneVerdict) named() []namedRows { return []namedRows{{copyLane, v.copy}, {lakeLane, v.lake}} }
+func (v *laneVerdict) named() []namedRows {
+	return append([]namedRows{{copyLane, v.copy}, {lakeLane, v.lake}}, v.refusals...)
+}
 
 func (v *laneVerdict) caught() bool {
 	for _, f := range v.findings() {

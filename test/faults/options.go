@@ -42,7 +42,7 @@ func parseOptions(args []string, stderr io.Writer) (options, error) {
 	fs.StringVar(&o.dir, "dir", "out/faults", "where binaries, logs and files go")
 	fs.IntVar(&o.perSecond, "rate", 800, "records produced a second")
 	fs.StringVar(&o.granularity, "granularity", "batch", "granularity of the pipeline: batch or record")
-	fs.StringVar(&o.topology, "topology", "one-sink", "one-sink; typed: a typed PostgreSQL table gates; or raw-first: a host that ingests into a PostgreSQL table, two that rebuild two secondaries from it")
+	fs.StringVar(&o.topology, "topology", "one-sink", "one-sink; typed: a typed PostgreSQL table gates; raw-first: a host that ingests into a PostgreSQL table, two that rebuild two secondaries from it; or lanes: raw-first, typed, with a quarantine and an audit trail")
 	fs.StringVar(&o.mode, "mode", "", "append or upsert: the mode of the typed table; with raw-first it makes the secondaries typed")
 	fs.IntVar(&o.sleepers, "sleepers", 20, "after how many kills a host is put to sleep, replaced and woken; 0: never")
 	fs.IntVar(&o.freeze, "freeze", 0, "after how many kills a plugin is stopped for good and must be replaced (about 20 s each); 0: never")
@@ -55,7 +55,7 @@ func parseOptions(args []string, stderr io.Writer) (options, error) {
 	if err := fs.Parse(args); err != nil {
 		return o, err
 	}
-	if o.typedGates() && o.mode == "" {
+	if (o.typedGates() || o.topology == "lanes") && o.mode == "" {
 		o.mode = "append"
 	}
 	if o.rawFirst() || o.typedGates() {
@@ -89,9 +89,9 @@ func (o options) check(fs *flag.FlagSet) error {
 	case o.sink == "zerobus" && (o.named() || o.hosts > 1):
 		return errors.New("-sink zerobus keeps no positions and has no fence: it runs with one host in a group")
 	case o.topology != "one-sink" && !o.rawFirst() && !o.typedGates():
-		return fmt.Errorf("-topology %q is none of one-sink, typed and raw-first", o.topology)
+		return fmt.Errorf("-topology %q is none of one-sink, typed, raw-first and lanes", o.topology)
 	case o.typed() && (o.topology == "one-sink" || o.mode != "append" && o.mode != "upsert"):
-		return errors.New("-mode is append or upsert, with the topology typed or raw-first")
+		return errors.New("-mode is append or upsert, with the topology typed, raw-first or lanes")
 	case o.rawFirst() && (o.hosts > 1 || o.named()):
 		return errors.New("-topology raw-first has hosts of its own, in one group")
 	case o.positions != "broker" && o.positions != "store":
@@ -155,4 +155,4 @@ func (o options) points() []schedule.Point {
 }
 
 // rawFirst: several sinks, of which one gates, and hosts that recover.
-func (o options) rawFirst() bool { return o.topology == "raw-first" }
+func (o options) rawFirst() bool { return o.topology == "raw-first" || o.topology == "lanes" }

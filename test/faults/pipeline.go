@@ -47,7 +47,7 @@ func writePipeline(dir, broker, files string, opt options, wider bool) (string, 
 	}
 	contract := ""
 	if opt.typed() {
-		contract, role, sink = orders.Contract(wider), role+"  contract      = \"orders\"\n", opt.withModes(sink)
+		contract, role, sink = orders.Contract(wider), role+"  contract      = \"orders\"\n", opt.withModes(sink)+opt.refusalBlocks()
 	}
 	from := groupLines(opt.protocol)
 	if opt.named() {

@@ -10,10 +10,32 @@ import (
 
 // Orders reads a typed table and its refused records. A note stands in "other" if
 // the row was last written under the narrower contract.
-func (r *Reader) Orders(ctx context.Context, from string) (out []orders.Row, err error) {
-	err = r.with(ctx, func(c *pgx.Conn) error {
-		rows, _ := c.Query(ctx, `select _twg_partition, _twg_position, id, state, coalesce(other->>'note', to_jsonb(t)->>'note', ''), amount, '', null::bytea from `+from+` t
+func (r *Reader) Orders(ctx context.Context, from string) ([]orders.Row, error) {
+	return r.orders(ctx, `select _twg_partition, _twg_position, id, state, coalesce(other->>'note', to_jsonb(t)->>'note', ''), amount, '', null::bytea from `+from+` t
 			union all select "partition", "position", convert_from(key, 'UTF8'), '', '', 0, reason, payload from `+from+`_refused`)
+}
+
+// Refusals reads a quarantine, or an audit trail with the content that raw has for its ids.
+func (r *Reader) Refusals(ctx context.Context, from string) ([]orders.Row, error) {
+	key, payload := "t.key", "t.payload"
+	if from == "audit" {
+		key, payload = "r.key", "r.value"
+	}
+	return r.orders(ctx, `select t."partition", t."position", convert_from(`+key+`, 'UTF8'), '', '', 0::bigint, reason, `+payload+`
+		from `+from+` t left join `+Raw+` r on r._twg_record_id = t.record_id where event <> 'counted'`)
+}
+
+// Outcomes adds up the audit trail's counts, those of refused records by reason.
+func (r *Reader) Outcomes(ctx context.Context) (out map[string]int, err error) {
+	err = r.with(ctx, func(c *pgx.Conn) error {
+		return c.QueryRow(ctx, `select json_object_agg(what, n) from (select coalesce(nullif(reason, ''), outcome) what, sum(records) n from audit where event = 'counted' group by 1) t`).Scan(&out)
+	})
+	return out, err
+}
+
+func (r *Reader) orders(ctx context.Context, query string) (out []orders.Row, err error) {
+	err = r.with(ctx, func(c *pgx.Conn) error {
+		rows, _ := c.Query(ctx, query)
 		var o orders.Row
 		var payload []byte
 		_, err := pgx.ForEachRow(rows, []any{&o.Partition, &o.Position, &o.ID, &o.State, &o.Note, &o.Amount, &o.Reason, &payload}, func() error {
