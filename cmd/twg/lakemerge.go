@@ -7,6 +7,7 @@ import (
 
 	"github.com/twg-io/twg/plugins/parquet/disk"
 	"github.com/twg-io/twg/plugins/parquet/merge"
+	"github.com/twg-io/twg/plugins/parquet/pages"
 	"github.com/twg-io/twg/plugins/parquet/rawfile"
 	"github.com/twg-io/twg/plugins/parquet/repair"
 	"github.com/twg-io/twg/plugins/parquet/tablelog"
@@ -55,7 +56,7 @@ func (c *lakeMergeCmd) options(a *app) (opt merge.Options, _ error) {
 	if size < 1 || c.MaxFileRows < 1 {
 		return opt, errors.New("--max-file-bytes and --max-file-rows must be above 0")
 	}
-	codec, err := rawfile.Codec(c.Compression, 1)
+	codec, err := pages.NewCodec(c.Compression, 1)
 	return merge.Options{Options: rawfile.Options{Codec: codec, RowGroupRows: 100_000},
 		MaxRows: c.MaxFileRows, MaxBytes: int64(size), DryRun: c.DryRun, Progress: fileProgress(a.stderr)}, err
 }

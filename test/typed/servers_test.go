@@ -23,7 +23,7 @@ import (
 var bin string
 
 func TestMain(m *testing.M) {
-	os.Exit(rig.Main(m, &bin, "cmd/twg", "plugins/kafka-source", "plugins/postgres"))
+	os.Exit(rig.Main(m, &bin, "cmd/twg", "plugins/kafka-source", "plugins/postgres", "plugins/parquet"))
 }
 
 func must(t *testing.T, err error) {

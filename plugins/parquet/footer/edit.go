@@ -23,22 +23,6 @@ func Metadata(r io.ReaderAt, size int64) (meta *format.FileMetaData, body int64,
 	return meta, size - int64(len(foot)), err
 }
 
-// Edit changes the metadata in tail, the end of a file that is not sealed yet.
-// It may overwrite tail.
-func Edit(tail []byte, change func(*format.FileMetaData)) ([]byte, error) {
-	at, err := footerStart(tail, int64(len(tail)))
-	if err != nil {
-		return nil, err
-	}
-	meta, err := decodeMetadata(tail[at:])
-	if err != nil {
-		return nil, err
-	}
-	change(meta)
-	foot, err := encodeMetadata(meta)
-	return append(tail[:at], foot...), err
-}
-
 // Reseal encodes what Metadata returned, perhaps changed, as a new end for the
 // same body.
 func Reseal(meta *format.FileMetaData) ([]byte, error) {

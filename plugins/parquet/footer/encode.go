@@ -88,7 +88,7 @@ func (d *dictionary) of(s sdk.Stream) int {
 }
 
 // Encode returns f as metadata, in the order in which it is to be written.
-// The checksums are placeholders that Seal fills in.
+// The checksums are placeholders that Output fills in.
 func (f *Footer) Encode() []KeyValue {
 	d := &dictionary{index: map[sdk.Stream]int{}, list: []streamJSON{}}
 	spans := []spanJSON{}

@@ -4,57 +4,46 @@ import (
 	"bufio"
 	"io"
 
-	"github.com/parquet-go/parquet-go"
 	"github.com/parquet-go/parquet-go/format"
 )
 
-// Output counts and checksums what a Parquet writer writes, and holds the
-// file's end back, where the checksums are filled in.
+// Output counts and checksums a file's body, and ends it with a sealed footer.
 type Output struct {
 	w     *bufio.Writer
 	bytes int64
 	crc   uint32
-	tail  []byte
-	held  bool
 }
 
-// Reset begins a file.
-func (o *Output) Reset(w io.Writer) {
-	if o.w == nil {
-		o.w = bufio.NewWriterSize(w, 256<<10)
-	}
-	o.w.Reset(w)
-	*o = Output{w: o.w, tail: o.tail[:0]}
+// NewOutput begins a file.
+func NewOutput(to io.Writer) *Output {
+	o := &Output{w: bufio.NewWriterSize(to, 32<<10)} // most pages are larger, and pass it by
+	_, _ = o.Write([]byte("PAR1"))                   // into the buffer
+	return o
 }
+
+// Offset is where the next byte goes.
+func (o *Output) Offset() int64 { return o.bytes }
 
 func (o *Output) Write(b []byte) (int, error) {
-	if o.held {
-		o.tail = append(o.tail, b...)
-		return len(b), nil
-	}
 	n, err := o.w.Write(b)
 	o.bytes += int64(n)
 	o.crc = Sum(o.crc, b[:n])
 	return n, err
 }
 
-// Finish ends the file that pq writes to o, whose row groups are all flushed.
-// correct may change the metadata before it is sealed.
-func (o *Output) Finish(pq *parquet.Writer, f *Footer, correct func(*format.FileMetaData)) (err error) {
+// Finish ends the file with meta, to which it adds f.
+func (o *Output) Finish(meta *format.FileMetaData, f *Footer) error {
 	for _, kv := range f.Encode() {
-		pq.SetKeyValueMetadata(kv.Key, kv.Value)
+		meta.KeyValueMetadata = append(meta.KeyValueMetadata, format.KeyValue{Key: kv.Key, Value: kv.Value})
 	}
-	o.held = true
-	if err := pq.Close(); err != nil {
+	foot, err := encodeMetadata(meta)
+	if err != nil {
 		return err
 	}
-	if o.tail, err = Edit(o.tail, correct); err != nil {
+	if err := seal(foot, o.bytes, o.crc); err != nil {
 		return err
 	}
-	if err := Seal(o.tail, o.bytes, o.crc); err != nil {
-		return err
-	}
-	if _, err := o.w.Write(o.tail); err != nil {
+	if _, err := o.w.Write(foot); err != nil {
 		return err
 	}
 	return o.w.Flush()

@@ -25,17 +25,11 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 // Sum continues the body's checksum.
 func Sum(crc uint32, b []byte) uint32 { return crc32.Update(crc, castagnoli, b) }
 
-// Seal fills in the checksums. tail is the end of a file, from some place
-// before the footer on; bodyBytes and bodyCRC are of what came before tail.
-func Seal(tail []byte, bodyBytes int64, bodyCRC uint32) error {
-	at, err := footerStart(tail, int64(len(tail)))
-	if err != nil {
-		return err
-	}
-	body, foot := tail[:at], tail[at:]
-	err = fill(foot, keyBodyBytes, fmt.Sprintf("%016d", bodyBytes+int64(len(body))))
+// seal fills in the checksums of a footer.
+func seal(foot []byte, bodyBytes int64, bodyCRC uint32) error {
+	err := fill(foot, keyBodyBytes, fmt.Sprintf("%016d", bodyBytes))
 	if err == nil {
-		err = fill(foot, keyBodyCRC, fmt.Sprintf("%08x", Sum(bodyCRC, body)))
+		err = fill(foot, keyBodyCRC, fmt.Sprintf("%08x", bodyCRC))
 	}
 	if err == nil {
 		err = fill(foot, keyFooterCRC, fmt.Sprintf("%08x", Sum(0, foot)))

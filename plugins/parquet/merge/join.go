@@ -27,8 +27,7 @@ type sources struct {
 }
 
 func joinRaw(ctx context.Context, to io.Writer, opt rawfile.Options, in *sources) (finisher, error) {
-	w := rawfile.NewWriter(opt)
-	w.Reset(to)
+	w := rawfile.NewWriter(to, opt)
 	return w, in.each(ctx, w.Copy)
 }
 

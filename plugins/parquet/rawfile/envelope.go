@@ -7,17 +7,13 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/parquet-go/parquet-go"
+	"github.com/twg-io/twg/plugins/parquet/pages"
 )
 
 const magic = "PAR1"
 
 // emptyFile has the raw columns, no rows, and so no offsets in its footer.
-var emptyFile = sync.OnceValues(func() ([]byte, error) {
-	var b bytes.Buffer
-	err := parquet.NewWriter(&b, schema, createdBy).Close()
-	return b.Bytes(), err
-})
+var emptyFile = sync.OnceValues(func() ([]byte, error) { return pages.Empty(schema) })
 
 // Wrap puts content into the body of a raw file without rows. Readers that open
 // every file below a directory then find nothing to trip over.

@@ -19,8 +19,7 @@ func FuzzRows(f *testing.F) {
 	}
 	v, ids := view(f, recs...)
 	var out bytes.Buffer
-	w := plainWriter(16)
-	w.Reset(&out)
+	w := NewWriter(&out, Options{RowGroupRows: 16})
 	if err := w.Append(v, ids, stream, 0, len(recs)); err != nil {
 		f.Fatal(err)
 	}

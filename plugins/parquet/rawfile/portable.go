@@ -10,8 +10,7 @@ import (
 )
 
 // makePortable removes from a raw file's metadata what other readers trip
-// over, and reports whether there was any. New files and repaired ones both go
-// through it.
+// over, and reports whether there was any.
 func makePortable(meta *format.FileMetaData) (changed bool) {
 	if id := &meta.Schema[1+colID]; id.LogicalType.Value != nil { // Spark refuses UUID
 		id.LogicalType, changed = format.LogicalType{}, true

@@ -8,29 +8,19 @@ import (
 	"github.com/twg-io/twg/sdk/frame"
 )
 
-func TestReusedWriterWritesWhatANewOneWould(t *testing.T) {
-	reused := plainWriter(2)
-	for _, rows := range []int{5, 1, 0, 7, 3} {
-		v, ids := view(t, slices.Repeat([]frame.Record{{Key: []byte("k"), TimestampMS: int64(rows)}}, rows)...)
-		var files [2]bytes.Buffer
-		for i, w := range []*Writer{reused, plainWriter(2)} {
-			w.Reset(&files[i])
-			if err := w.Append(v, ids, stream, 0, rows); err != nil {
-				t.Fatal(err)
-			}
-			for _, group := range finish(t, w, &files[i]).Metadata().RowGroups {
-				key := group.Columns[colKey]
-				if path := key.MetaData.PathInSchema; !slices.Equal(path, []string{"key"}) || key.ColumnIndexOffset != 0 {
-					t.Errorf("file of %d rows: key has path %q and a column index at %d", rows, path, key.ColumnIndexOffset)
-				}
-				if group.Columns[colIncarnation].MetaData.Statistics.MinValue == nil {
-					t.Errorf("file of %d rows: a bound that is the empty string was dropped", rows)
-				}
-			}
-		}
-		if !bytes.Equal(files[0].Bytes(), files[1].Bytes()) {
-			t.Errorf("file of %d rows differs:\n%q\n%q", rows, &files[0], &files[1])
-		}
+func TestNewFilesNeedNoRepair(t *testing.T) {
+	v, ids := view(t, slices.Repeat([]frame.Record{{Key: []byte("k")}}, 5)...)
+	var file bytes.Buffer
+	w := NewWriter(&file, Options{RowGroupRows: 2})
+	if err := w.Append(v, ids, stream, 0, 5); err != nil {
+		t.Fatal(err)
+	}
+	meta := finish(t, w, &file).Metadata()
+	if makePortable(meta) {
+		t.Error("the file needs a repair")
+	}
+	if meta.RowGroups[2].Columns[colIncarnation].MetaData.Statistics.MinValue == nil {
+		t.Error("a bound that is the empty string was dropped")
 	}
 }
 

@@ -129,7 +129,7 @@ func findIn(out []ref, g int, rg parquet.RowGroup, s frame.Stream, in coverage.I
 	for _, w := range []struct {
 		col  int
 		want parquet.Value
-	}{{colCluster, text(s.Cluster, colCluster)}, {colTopic, text(s.Topic, colTopic)}, {colIncarnation, text(s.Incarnation, colIncarnation)}, {colPartition, parquet.Int32Value(s.Partition)}} {
+	}{{colCluster, parquet.ValueOf(s.Cluster)}, {colTopic, parquet.ValueOf(s.Topic)}, {colIncarnation, parquet.ValueOf(s.Incarnation)}, {colPartition, parquet.Int32Value(s.Partition)}} {
 		typ := chunks[w.col].Type()
 		lo, hi, ok := bounds(chunks[w.col])
 		if ok && (typ.Compare(w.want, lo) < 0 || typ.Compare(w.want, hi) > 0) {

@@ -2,14 +2,9 @@
 // columns.
 package rawfile
 
-import (
-	"fmt"
+import "github.com/parquet-go/parquet-go"
 
-	"github.com/parquet-go/parquet-go"
-	"github.com/parquet-go/parquet-go/compress"
-	"github.com/parquet-go/parquet-go/compress/snappy"
-	"github.com/parquet-go/parquet-go/compress/zstd"
-)
+var schema = parquet.SchemaOf(new(Row))
 
 // Row is the raw schema, frozen (docs/internals/storage.md). Files are written column
 // by column; the struct says what the columns are, and reads them back.
@@ -51,21 +46,3 @@ const (
 	colHeaderValue
 	numColumns
 )
-
-// Compressions are the names that Codec knows.
-var Compressions = []string{"zstd", "snappy", "none"}
-
-// Codec returns the codec of a name. level is zstd's: 1 (fastest) to 4.
-func Codec(name string, level int) (compress.Codec, error) {
-	switch name {
-	case "zstd":
-		return &zstd.Codec{Level: zstdLevels[min(max(level, 1), len(zstdLevels))-1], Concurrency: 1}, nil
-	case "snappy":
-		return &snappy.Codec{}, nil
-	case "none":
-		return &parquet.Uncompressed, nil
-	}
-	return nil, fmt.Errorf("compression %q is not one of zstd, snappy, none", name)
-}
-
-var zstdLevels = []zstd.Level{zstd.SpeedFastest, zstd.SpeedDefault, zstd.SpeedBetterCompression, zstd.SpeedBestCompression}

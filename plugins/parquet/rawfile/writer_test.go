@@ -3,7 +3,6 @@ package rawfile
 import (
 	"bytes"
 	"errors"
-	"fmt"
 	"testing"
 
 	"github.com/parquet-go/parquet-go"
@@ -32,10 +31,6 @@ func view(t testing.TB, recs ...frame.Record) (frame.View, []byte) {
 		t.Fatal(err)
 	}
 	return v, make([]byte, 16*len(recs))
-}
-
-func plainWriter(rowGroupRows int) *Writer {
-	return NewWriter(Options{Codec: &parquet.Uncompressed, RowGroupRows: rowGroupRows})
 }
 
 func finish(t testing.TB, w *Writer, out *bytes.Buffer) *parquet.File {
@@ -76,8 +71,7 @@ func TestSchema(t *testing.T) {
 	}
 	v, ids := view(t, frame.Record{Key: []byte("k"), Value: []byte("v"), Headers: []frame.Header{{Name: "h"}}})
 	var out bytes.Buffer
-	w := plainWriter(10)
-	w.Reset(&out)
+	w := NewWriter(&out, Options{RowGroupRows: 10})
 	if err := w.Append(v, ids, stream, 0, 1); err != nil {
 		t.Fatal(err)
 	}
@@ -109,8 +103,7 @@ func TestRowGroupsEnd(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			v, ids := view(t, c.recs...)
 			var out bytes.Buffer
-			w := plainWriter(c.rows)
-			w.Reset(&out)
+			w := NewWriter(&out, Options{RowGroupRows: c.rows})
 			if err := w.Append(v, ids, stream, 0, len(c.recs)); err != nil {
 				t.Fatal(err)
 			}
@@ -122,36 +115,6 @@ func TestRowGroupsEnd(t *testing.T) {
 				t.Errorf("%d row groups of %d rows, want %d of %d", got, f.NumRows(), c.groups, len(c.recs))
 			}
 		})
-	}
-}
-
-// A writer that is used again leaves nothing of one file in the next.
-func TestWriterIsReused(t *testing.T) {
-	w := plainWriter(10)
-	for n := range 4 {
-		var recs []frame.Record
-		for i := range 25 * (4 - n) {
-			recs = append(recs, frame.Record{Value: fmt.Appendf(nil, "file %d row %d", n, i), Headers: []frame.Header{{Name: "n", Value: []byte{byte(n)}}}})
-		}
-		v, ids := view(t, recs...)
-		var out bytes.Buffer
-		w.Reset(&out)
-		if err := w.Append(v, ids, stream, 5, len(recs)); err != nil {
-			t.Fatal(err)
-		}
-		finish(t, w, &out)
-		rows, err := parquet.Read[Row](bytes.NewReader(out.Bytes()), int64(out.Len()))
-		if err != nil || len(rows) != len(recs)-5 {
-			t.Fatalf("file %d: %d rows, %v", n, len(rows), err)
-		}
-		for i, r := range rows {
-			if string(r.Value) != string(recs[i+5].Value) || r.Headers[0].Value[0] != byte(n) {
-				t.Fatalf("file %d row %d: %+v", n, i, r)
-			}
-		}
-		if f, err := footer.Read(bytes.NewReader(out.Bytes()), int64(out.Len())); err != nil || f.Rows != int64(len(rows)) {
-			t.Fatalf("file %d: footer %+v, %v", n, f, err)
-		}
 	}
 }
 
@@ -169,8 +132,7 @@ var errFull = errors.New("full")
 func TestErrorsAreReported(t *testing.T) {
 	v, ids := view(t, make([]frame.Record, 5000)...)
 	for _, left := range []int{0, 1 << 10, 100 << 10} {
-		w := plainWriter(1000)
-		w.Reset(&brokenOutput{left})
+		w := NewWriter(&brokenOutput{left}, Options{RowGroupRows: 1000})
 		err := w.Append(v, ids, stream, 0, 5000)
 		if err == nil {
 			err = w.Finish(&footer.Footer{Kind: footer.Data})
@@ -178,18 +140,5 @@ func TestErrorsAreReported(t *testing.T) {
 		if !errors.Is(err, errFull) {
 			t.Errorf("after %d bytes: %v", left, err)
 		}
-	}
-}
-
-func TestCodec(t *testing.T) {
-	for _, name := range Compressions {
-		for level := range 6 {
-			if c, err := Codec(name, level); c == nil || err != nil {
-				t.Errorf("%s %d: %v", name, level, err)
-			}
-		}
-	}
-	if _, err := Codec("gzip", 1); err == nil {
-		t.Error("gzip is accepted")
 	}
 }

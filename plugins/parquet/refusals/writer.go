@@ -38,9 +38,7 @@ type Writer struct {
 
 // NewWriter begins a file.
 func NewWriter(to io.Writer, opt rawfile.Options) *Writer {
-	w := &Writer{Writer: rawfile.NewWriter(opt)}
-	w.Reset(to)
-	return w
+	return &Writer{Writer: rawfile.NewWriter(to, opt)}
 }
 
 // Add adds a record. Nothing of it is kept.

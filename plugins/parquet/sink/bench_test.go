@@ -12,26 +12,11 @@ import (
 	"github.com/twg-io/twg/sdk/frame"
 )
 
-// BenchmarkWrite feeds frames of 2,048 rows of about 512 bytes to a sink on a
-// real directory, and waits until all is durable.
-//
-//	go test ./plugins/parquet/sink -bench Write -benchtime 500x
-func BenchmarkWrite(b *testing.B) {
-	for _, compression := range []string{"zstd", "snappy", "none"} {
-		b.Run(compression, func(b *testing.B) {
-			s := New()
-			configure(b, s, b.TempDir(), `,"compression":"`+compression+`"`)
-			benchmarkWrite(b, s, benchFrames(b, 32))
-		})
-	}
-}
-
 const benchRows = 2048
 
+// benchmarkWrite feeds frames to a sink, and waits until all is durable.
 func benchmarkWrite(b *testing.B, s *Sink, frames []*sdk.Batch) {
 	ses := openSession(b, s, sdk.GranularityBatch)
-	b.SetBytes(int64(frames[0].Frame.Len()))
-	b.ReportAllocs()
 	b.ResetTimer()
 	cpu := cpuSeconds()
 	for i := range b.N {

@@ -25,17 +25,15 @@ type body interface {
 
 // rawBody is one file, which is the commit.
 type rawBody struct {
-	log  *dirlog.Log
-	opt  rawfile.Options
-	free chan *rawfile.Writer // of files before it
+	log *dirlog.Log
+	opt rawfile.Options
 
 	temp *dirlog.Temp // nil: no row yet
 	raw  *rawfile.Writer
 }
 
 func rawBodies(log *dirlog.Log, opt rawfile.Options) func() body {
-	free := make(chan *rawfile.Writer, files)
-	return func() body { return &rawBody{log: log, opt: opt, free: free} }
+	return func() body { return &rawBody{log: log, opt: opt} }
 }
 
 func (r *rawBody) add(_ context.Context, b *sdk.Batch, rows [][]sdk.RowRange) error {
@@ -60,12 +58,7 @@ func (r *rawBody) begin() (err error) {
 	if r.temp, err = r.log.Temp(); err != nil {
 		return err
 	}
-	select {
-	case r.raw = <-r.free:
-	default:
-		r.raw = rawfile.NewWriter(r.opt)
-	}
-	r.raw.Reset(r.temp)
+	r.raw = rawfile.NewWriter(r.temp, r.opt)
 	return nil
 }
 
@@ -93,15 +86,7 @@ func (r *rawBody) finish(f *footer.Footer) error {
 	if err := r.begin(); err != nil {
 		return err
 	}
-	if err := r.raw.Finish(f); err != nil {
-		return err
-	}
-	select {
-	case r.free <- r.raw:
-	default:
-	}
-	r.raw = nil
-	return nil
+	return r.raw.Finish(f)
 }
 
 func (r *rawBody) Discard() {

@@ -44,6 +44,7 @@ func (w *writer) release() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.drop()
+	w.codec.Wait()
 }
 
 // drop gives up the files that the sealer has not taken.

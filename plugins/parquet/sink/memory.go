@@ -1,6 +1,7 @@
 package sink
 
 import (
+	"github.com/twg-io/twg/plugins/parquet/pages"
 	"github.com/twg-io/twg/plugins/parquet/rawfile"
 	"github.com/twg-io/twg/plugins/parquet/tablefile"
 	"github.com/twg-io/twg/plugins/parquet/tablelog"
@@ -11,8 +12,8 @@ const (
 	// files hold row groups at a time: see writer.
 	files = 2
 	// These frames are those of one record that is larger than a frame: as it
-	// arrives, as it waits, and for each file in its column's page, which grows
-	// by copying, and compressed.
+	// arrives, as it waits, and for each file in its column's page, while it
+	// is encoded, and compressed.
 	waitingFrames, writerFrames = 2, 3
 	// replayBytes are a Replay's: a page of each column and what expands it, and
 	// frames; rowBytes are for each row of a file that is read (rawfile.Rows).
@@ -23,8 +24,9 @@ const (
 	logBytes = 4 << 20
 )
 
-// memory is what waits for Write, and for each of two files and a merge a row group's pages
-// and the buffers of its columns. As a rule pages take half of what their rows
+// memory is what waits for Write, what the cores compress with, and for each of two
+// files and a merge a row group's pages and the buffers of its columns.
+// As a rule pages take half of what their rows
 // take; in the extreme nothing is gained by compressing them.
 func (s Settings) memory() sdk.Memory {
 	waiting := (sdk.SinkCredit + int64(sdk.DefaultLimits.FrameBytes)) * 5 / 4
@@ -39,7 +41,7 @@ func (s Settings) memory() sdk.Memory {
 	}
 	known, most := s.tableBytes(group)
 	m := sdk.Memory{
-		Usual:   sdk.Garbage * (waiting + writers*(usual+rawfile.WriterBytes+known) + reading + logBytes),
+		Usual:   sdk.Garbage * (waiting + writers*(usual+rawfile.WriterBytes+known) + pages.CodecBytes(s.Compression, s.Level) + reading + logBytes),
 		Extreme: sdk.Garbage * writers * (group - usual + most - known),
 		Frames:  sdk.Garbage * (waitingFrames + writerFrames*int(writers)),
 	}

@@ -1,6 +1,11 @@
 package sink
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/twg-io/twg/plugins/parquet/pages"
+	"github.com/twg-io/twg/sdk"
+)
 
 // What the plugin says follows what its settings let it hold.
 func TestMemoryFollowsSettings(t *testing.T) {
@@ -8,7 +13,8 @@ func TestMemoryFollowsSettings(t *testing.T) {
 	plain, small := base, base
 	plain.Compression, small.MaxFileBytes = "none", 1<<20
 	a := base.memory()
-	if b := plain.memory(); b.Extreme != 0 || b.Usual != a.Usual+a.Extreme {
+	compressors := sdk.Garbage * (pages.CodecBytes("zstd", 1) - pages.CodecBytes("none", 1))
+	if b := plain.memory(); b.Extreme != 0 || b.Usual+compressors != a.Usual+a.Extreme {
 		t.Errorf("without compression %+v, with it %+v", b, a)
 	}
 	if b := small.memory(); a.Usual-b.Usual < 2*2*31<<20 {

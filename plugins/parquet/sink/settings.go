@@ -4,6 +4,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/twg-io/twg/plugins/parquet/pages"
 	"github.com/twg-io/twg/plugins/parquet/rawfile"
 	"github.com/twg-io/twg/sdk"
 )
@@ -52,7 +53,7 @@ func (s Settings) capabilities() sdk.Capabilities {
 }
 
 func (s Settings) rawOptions() (rawfile.Options, error) {
-	codec, err := rawfile.Codec(s.Compression, s.Level)
+	codec, err := pages.NewCodec(s.Compression, s.Level)
 	return rawfile.Options{Codec: codec, RowGroupRows: s.RowGroupRows}, err
 }
 

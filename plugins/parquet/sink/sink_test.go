@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/twg-io/twg/plugins/parquet/disk"
-	"github.com/twg-io/twg/plugins/parquet/rawfile"
+	"github.com/twg-io/twg/plugins/parquet/pages"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/frame"
 	"github.com/twg-io/twg/sdk/sinkkit"
@@ -41,7 +41,7 @@ func TestRowsAreLossless(t *testing.T) {
 		{Position: 5, Headers: []frame.Header{{Name: "h", Value: nil}, {Name: "h", Value: []byte{}}, {Name: "", Value: []byte{0xff}}, {Name: "\xff", Value: []byte("v")}}},
 		{Position: 6, Headers: []frame.Header{{Name: "one", Value: []byte("1")}}},
 	}
-	for _, compression := range rawfile.Compressions {
+	for _, compression := range pages.Compressions {
 		m := disk.NewMem()
 		s := newSink(t, m, `,"compression":"`+compression+`"`)
 		ses := openSession(t, s, sdk.GranularityBatch)

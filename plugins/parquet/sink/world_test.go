@@ -226,7 +226,7 @@ func (a *actor) retry(positions ...int64) error {
 }
 
 // testMerge makes a file of 10 rows a large one.
-var testMerge = merge.Options{Options: rawfile.Options{Codec: &parquet.Uncompressed, RowGroupRows: 8}, MaxRows: 40, MaxBytes: 1 << 30}
+var testMerge = merge.Options{Options: rawfile.Options{RowGroupRows: 8}, MaxRows: 40, MaxBytes: 1 << 30}
 
 func (a *actor) merge() error {
 	dir, _, err := a.open(context.Background())

@@ -9,22 +9,25 @@ import (
 	"github.com/twg-io/twg/internal/faultpoint"
 	"github.com/twg-io/twg/plugins/parquet/dirlog"
 	"github.com/twg-io/twg/plugins/parquet/merge"
+	"github.com/twg-io/twg/plugins/parquet/pages"
 	"github.com/twg-io/twg/plugins/parquet/tablelog"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/sinkkit"
 )
 
-// writer is a session. Write fills the open file; one goroutine, seal, makes
-// commits of full ones, in order. At most two files hold row groups at a
+// writer is a session. Write fills the open file, whose pages the codec
+// compresses meanwhile; one goroutine, seal, makes
+// commits of full files, in order. At most two files hold row groups at a
 // time: the one that is being sealed, and either the open one or one that
 // waits.
 type writer struct {
 	*sinkkit.Shell
 	log       *dirlog.Log
 	path      string
-	contracts []sdk.Contract
 	tables    *tablelog.Writer // nil: raw
 	newBody   func() body
+	codec     *pages.Codec
+	contracts []sdk.Contract
 	upkeep    *upkeep
 	// judge is told how each file ended, and decides whether an error is fatal.
 	judge func(error) error
@@ -51,10 +54,10 @@ func newWriter(ctx context.Context, dir merge.Directory, set Settings, ses sdk.S
 	}
 	w := &writer{
 		log: dir.Log, path: set.Dir, newBody: rawBodies(dir.Log, opt), upkeep: newUpkeep(ctx, dir, set, opt), judge: judge,
-		wake:      make(chan struct{}, 1),
-		timer:     sinkkit.NewTimer(ses, limits),
-		contracts: set.contracts,
-		moved:     make(chan struct{}),
+		codec: opt.Codec, contracts: set.contracts,
+		wake:  make(chan struct{}, 1),
+		timer: sinkkit.NewTimer(ses, limits),
+		moved: make(chan struct{}),
 	}
 	if set.typed() {
 		w.tables = dir.Tables.NewWriter(set.contracts, set.naming(), opt)

@@ -37,7 +37,7 @@ func (w *Writer) match(from *parquet.Schema) (map[int]int, error) {
 	sources := map[int]int{}
 	for i, path := range from.Columns() {
 		theirs, _ := from.Lookup(path...)
-		ours, ok := w.pq.Schema().Lookup(path...)
+		ours, ok := w.schema.Lookup(path...)
 		if !ok || ours.Node.Type().Kind() != theirs.Node.Type().Kind() {
 			return nil, fmt.Errorf("its column %q is not the table's", strings.Join(path, "."))
 		}
@@ -54,24 +54,15 @@ func (w *Writer) makeRoom(rows int, size int64) (err error) {
 	return err
 }
 
-func (w *Writer) copyRowGroup(ctx context.Context, rows parquet.RowGroup, sources map[int]int) (err error) {
-	for i, l := range w.leaves {
-		if source, ok := sources[i]; ok {
-			err = rawfile.EachPage(ctx, rows.ColumnChunks()[source], l.write)
-		} else {
-			err = l.writeNulls(int(rows.NumRows()))
-		}
-		if err != nil {
+func (w *Writer) copyRowGroup(ctx context.Context, rows parquet.RowGroup, sources map[int]int) error {
+	for i, l := range w.file.Columns {
+		if source, ok := sources[i]; !ok {
+			for range rows.NumRows() {
+				l.Null(0, 0)
+			}
+		} else if err := l.Copy(ctx, rows.ColumnChunks()[source]); err != nil {
 			return err
 		}
 	}
 	return nil
-}
-
-func (l *leaf) writeNulls(rows int) (err error) {
-	nulls := make([]parquet.Value, min(rows, chunkRows))
-	for ; rows > 0 && err == nil; rows -= chunkRows {
-		err = l.write(nulls[:min(rows, chunkRows)])
-	}
-	return err
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 
-	"github.com/twg-io/twg/plugins/parquet/rawfile"
+	"github.com/twg-io/twg/plugins/parquet/pages"
 )
 
 // Read calls f with the stored values of some plain columns of each row, as text. A null,
@@ -39,13 +39,10 @@ func readColumn(ctx context.Context, rows parquet.RowGroup, name string) ([]stri
 	if !ok {
 		return out, nil
 	}
-	return out, rawfile.EachPage(ctx, rows.ColumnChunks()[leaf.ColumnIndex], func(values []parquet.Value) error {
-		for _, v := range values[:min(len(values), len(out)-n)] {
-			if !v.IsNull() {
-				out[n] = v.String()
-			}
-			n++
+	return out, pages.EachValue(ctx, rows.ColumnChunks()[leaf.ColumnIndex], func(v parquet.Value) {
+		if n < len(out) && !v.IsNull() {
+			out[n] = v.String()
 		}
-		return nil
+		n++
 	})
 }

@@ -1,9 +1,5 @@
 // Package tablefile encodes the rows of a contract as Parquet files that DuckDB,
 // pyarrow, Polars and Spark read alike.
-//
-// It uses parquet-go, as raw files do. With pqarrow the plugin would link a second
-// Parquet library and Arrow's compute and Flight packages, and the types and
-// statistics here would have to be corrected all the same.
 package tablefile
 
 import (

@@ -3,15 +3,15 @@ package tablefile
 import (
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/apache/arrow-go/v18/arrow/array"
-	"github.com/parquet-go/parquet-go"
 
+	"github.com/twg-io/twg/plugins/parquet/pages"
 	"github.com/twg-io/twg/sdk"
 )
 
 // column takes the values of a column, or of a part of one, apart into its leaves.
 type column struct {
 	typ      sdk.Type
-	leaves   []*leaf
+	leaves   []*pages.Column
 	children []*column
 	// def is the definition level of a value that is not null; lists counts the lists
 	// around it.
@@ -19,7 +19,7 @@ type column struct {
 }
 
 // newColumn takes as many of the leaves as it needs.
-func newColumn(t sdk.Type, leaves []*leaf, def, lists int) *column {
+func newColumn(t sdk.Type, leaves []*pages.Column, def, lists int) *column {
 	c := &column{typ: t, leaves: leaves[:1], def: def, lists: lists}
 	switch t.Kind {
 	case sdk.TypeList:
@@ -59,7 +59,7 @@ func (c *column) bind(a arrow.Array) adder {
 
 func (c *column) addNothing(rep, def int) {
 	for _, l := range c.leaves {
-		l.add(parquet.NullValue().Level(rep, def, 0))
+		l.Null(rep, def)
 	}
 }
 
@@ -70,9 +70,7 @@ func (c *column) bindValid(a arrow.Array) adder {
 	case *array.Struct:
 		return c.bindStruct(a)
 	}
-	l := c.leaves[0]
-	value := l.converter(c.typ, a)
-	return func(i, rep int) { l.add(value(i).Level(rep, c.def, 0)) }
+	return bindLeaf(c.leaves[0], c.typ, a)
 }
 
 func (c *column) bindList(a *array.List) adder {

@@ -5,9 +5,9 @@ import (
 
 	"github.com/apache/arrow-go/v18/arrow"
 	"github.com/parquet-go/parquet-go"
-	"github.com/parquet-go/parquet-go/format"
 
 	"github.com/twg-io/twg/plugins/parquet/footer"
+	"github.com/twg-io/twg/plugins/parquet/pages"
 	"github.com/twg-io/twg/plugins/parquet/rawfile"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/table"
@@ -28,11 +28,10 @@ const (
 // Writer writes one file. After an error it must be given up. Not safe for concurrent use.
 type Writer struct {
 	opt     rawfile.Options
-	out     footer.Output
-	pq      *parquet.Writer
+	schema  *parquet.Schema
+	file    *pages.Writer
 	names   map[string]int // of the columns
 	columns []*column
-	leaves  []*leaf
 
 	bytes, groupBytes int64
 	groupRows         int
@@ -40,31 +39,14 @@ type Writer struct {
 
 // NewWriter begins a file of a table's columns.
 func NewWriter(to io.Writer, columns []sdk.Column, opt rawfile.Options) *Writer {
-	w := &Writer{opt: opt, names: map[string]int{}}
-	w.out.Reset(to)
-	w.open(schemaOf(columns))
-	free := w.leaves
+	w := &Writer{opt: opt, schema: schemaOf(columns), names: map[string]int{}}
+	w.file = pages.NewWriter(to, w.schema, opt.Codec, pageBytes)
+	free := w.file.Columns
 	for i, c := range columns {
 		w.columns, w.names[c.Name] = append(w.columns, newColumn(c.Type, free, 1, 0)), i
 		free = free[len(w.columns[i].leaves):]
 	}
 	return w
-}
-
-func (w *Writer) open(schema *parquet.Schema) {
-	options := []parquet.WriterOption{schema, parquet.Compression(w.opt.Codec), parquet.DefaultEncoding(&parquet.Plain),
-		parquet.DataPageVersion(1), parquet.DataPageStatistics(false), parquet.PageBufferSize(pageBytes),
-		parquet.WriteBufferSize(0), parquet.CreatedBy("twg", "1", "")}
-	for _, path := range schema.Columns() {
-		l := newLeaf(schema, path)
-		if w.leaves = append(w.leaves, l); l.ranged != nil {
-			options = append(options, parquet.SkipPageBounds(path...))
-		}
-	}
-	w.pq = parquet.NewWriter(&w.out, options...)
-	for i, out := range w.pq.ColumnWriters() {
-		w.leaves[i].out = out
-	}
 }
 
 // Bytes is about the size of the appended rows before compression.
@@ -82,7 +64,7 @@ func (w *Writer) Append(b *sdk.Batch, rows *table.Rows, from, to int) error {
 			}
 		}
 		w.addOrigin(b, rows, from, end)
-		if err := w.flushChunk(end - from); err != nil {
+		if err := w.grew(end - from); err != nil {
 			return err
 		}
 		from = end
@@ -102,28 +84,19 @@ func (w *Writer) bind(rows *table.Rows) []adder {
 }
 
 func (w *Writer) addOrigin(b *sdk.Batch, rows *table.Rows, from, to int) {
-	l := w.leaves[len(w.leaves)-len(origin):]
+	l := w.file.Columns[len(w.file.Columns)-len(origin):]
 	s := b.Frame.Stream(b.Frame.StreamIndex(rows.FrameRow(from)))
 	for i := from; i < to; i++ {
-		row := rows.FrameRow(i)
-		l[0].add(parquet.FixedLenByteArrayValue(b.IDs[row*16:][:16]))
-		l[1].add(text(s.Cluster))
-		l[2].add(text(s.Topic))
-		l[3].add(text(s.Incarnation))
-		l[4].add(parquet.Int32Value(s.Partition))
-		l[5].add(parquet.Int64Value(b.Frame.Position(row)))
-		l[6].add(parquet.Int64Value(b.Frame.TimestampMS(row)))
+		rawfile.AddOrigin(l, b.Frame, b.IDs, &s, rows.FrameRow(i))
 	}
 }
 
-func (w *Writer) flushChunk(rows int) error {
-	for _, l := range w.leaves {
-		size, err := l.flush()
-		if err != nil {
-			return err
-		}
-		w.bytes, w.groupBytes = w.bytes+size, w.groupBytes+size
+func (w *Writer) grew(rows int) error {
+	var size int64
+	for _, l := range w.file.Columns {
+		size += l.Size()
 	}
+	w.bytes, w.groupBytes = size, w.groupBytes+size-w.bytes
 	if w.groupRows += rows; w.groupRows >= w.opt.RowGroupRows {
 		return w.EndRowGroup()
 	}
@@ -135,26 +108,9 @@ func (w *Writer) GroupBytes() int64 { return w.groupBytes }
 
 // EndRowGroup writes the pages out.
 func (w *Writer) EndRowGroup() error {
-	if w.groupRows == 0 {
-		return nil
-	}
-	for _, l := range w.leaves {
-		l.endRowGroup()
-	}
 	w.groupRows, w.groupBytes = 0, 0
-	return w.pq.Flush()
+	return w.file.EndRowGroup()
 }
 
 // Finish completes the file.
-func (w *Writer) Finish(f *footer.Footer) error {
-	if err := w.EndRowGroup(); err != nil {
-		return err
-	}
-	return w.out.Finish(w.pq, f, func(meta *format.FileMetaData) {
-		for g := range meta.RowGroups {
-			for i, l := range w.leaves {
-				l.correct(&meta.RowGroups[g].Columns[i], g)
-			}
-		}
-	})
-}
+func (w *Writer) Finish(f *footer.Footer) error { return w.file.Finish(f) }

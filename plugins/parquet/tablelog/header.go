@@ -6,8 +6,6 @@ import (
 	"io/fs"
 	"slices"
 
-	"github.com/parquet-go/parquet-go"
-
 	"github.com/twg-io/twg/plugins/parquet/dirlog"
 	"github.com/twg-io/twg/plugins/parquet/disk"
 	"github.com/twg-io/twg/plugins/parquet/footer"
@@ -108,7 +106,7 @@ func writeHeader(folder parts.Folder, t footer.Table, place func(*linklog.Temp, 
 	}
 	defer temp.Discard()
 	f := &footer.Footer{CommitID: dirlog.NewCommitID(), Kind: footer.Record, Typed: &footer.Typed{Tables: []footer.Table{t}}}
-	if err := tablefile.NewWriter(temp, t.Columns, rawfile.Options{Codec: &parquet.Uncompressed}).Finish(f); err != nil {
+	if err := tablefile.NewWriter(temp, t.Columns, rawfile.Options{}).Finish(f); err != nil {
 		return err
 	}
 	if err := temp.Sync(); err != nil {

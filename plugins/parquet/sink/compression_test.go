@@ -5,6 +5,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/twg-io/twg/sdk"
@@ -12,10 +15,9 @@ import (
 	"github.com/twg-io/twg/sdk/table/tabletest"
 )
 
-// BenchmarkTyped writes the same events, of 12 fields and about 512 bytes, raw and typed.
-//
-//	go test ./plugins/parquet/sink -run - -bench Typed -benchtime 300x
-func BenchmarkTyped(b *testing.B) {
+// BenchmarkCompression writes the same events, of 12 fields and about 512 bytes, raw and
+// typed to a real directory. It makes the table in docs/plugins/parquet.md.
+func BenchmarkCompression(b *testing.B) {
 	c := sdk.Contract{Name: "events"}
 	for i := range 12 {
 		c.Columns = append(c.Columns, column(fmt.Sprint("field_", i), []sdk.TypeKind{sdk.TypeInt64, sdk.TypeFloat64, sdk.TypeString}[i%3]))
@@ -26,12 +28,24 @@ func BenchmarkTyped(b *testing.B) {
 		batches = append(batches, benchEvents(b, c, rng))
 	}
 	for _, mode := range []string{"", "append"} {
-		b.Run(cmp.Or(mode, "raw"), func(b *testing.B) {
-			s := New()
-			s.Configure(sdk.NewSettings(fmt.Appendf(nil, `{"dir":%q,"mode":%q}`, b.TempDir(), mode)).WithContracts([]sdk.Contract{c}))
-			benchmarkWrite(b, s, batches)
-		})
+		for _, name := range []string{"none", "snappy", "zstd=1", "zstd=2", "zstd=3", "zstd=4"} {
+			b.Run(cmp.Or(mode, "raw")+"/"+name, func(b *testing.B) {
+				s, dir := New(), b.TempDir()
+				codec, level, _ := strings.Cut(name, "=")
+				set := fmt.Appendf(nil, `{"dir":%q,"mode":%q,"compression":%q,"compression_level":%s}`, dir, mode, codec, cmp.Or(level, "1"))
+				s.Configure(sdk.NewSettings(set).WithContracts([]sdk.Contract{c}))
+				benchmarkWrite(b, s, batches)
+				b.ReportMetric(float64(storedBytes(dir))/float64(b.N*benchRows), "stored-B/row")
+			})
+		}
 	}
+}
+
+func storedBytes(dir string) (sum int64) {
+	for _, name := range got(filepath.Glob(filepath.Join(dir, "*.parquet"))) {
+		sum += got(os.Stat(name)).Size()
+	}
+	return sum
 }
 
 func benchEvents(b *testing.B, c sdk.Contract, rng *rand.Rand) *sdk.Batch {
