@@ -73,7 +73,7 @@ func (r *Reader) Transactions(ctx context.Context, name string) (open, copying i
 		return c.QueryRow(ctx, `select count(xact_start) filter (where state not like 'idle in transaction%' and pid not in (
 				select b.pid from _twg.backends b join faults.acquired a using (stream) group by b.pid having bool_and(a.host = $1))),
 			count(backend_xid) filter (where query like '%copy %from stdin%')
-			from pg_stat_activity where application_name = $1 and query not like '%' || $2 || '%'`, name, copyTable).Scan(&open, &copying)
+			from pg_stat_activity where application_name = $1 and query !~ $2`, name, copyTable+"|quarantine|audit").Scan(&open, &copying)
 	})
 	return open, copying, err
 }
