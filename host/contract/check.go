@@ -47,10 +47,7 @@ func (c *compiler) compileBound(f *field, attribute, text string, beyond int, fa
 	if bound == nil {
 		return
 	}
-	f.checks = append(f.checks, check{fault: fault + text, holds: func(b *column.Buffer, i int) bool {
-		sign, ordered := b.Compare(i, bound)
-		return ordered && sign != beyond
-	}})
+	f.checks = append(f.checks, check{fault: fault + text, holds: bound.Bound(beyond)})
 	c.require(f.check(bound, 0) == "", attribute, "Empty range", "No value lies between min and max.")
 }
 

@@ -74,16 +74,18 @@ func Ordered(k sdk.TypeKind) bool {
 	return kinds[k].width >= 4 && k != sdk.TypeUUID || k == sdk.TypeString
 }
 
-// Compare compares value i with the first of another column. NaN has no order.
-func (b *Buffer) Compare(i int, other *Buffer) (sign int, ordered bool) {
+// Bound returns a test of value i of another buffer against b's first. It fails if their
+// comparison has the sign beyond, or one of them is NaN.
+func (b *Buffer) Bound(beyond int) func(other *Buffer, i int) bool {
 	switch b.typ.Kind {
 	case sdk.TypeFloat32, sdk.TypeFloat64:
-		x, y := b.Float(i), other.Float(0)
-		return cmp.Compare(x, y), !math.IsNaN(x) && !math.IsNaN(y)
+		side, limit := float64(beyond), b.Float(0)*float64(beyond)
+		return func(o *Buffer, i int) bool { return o.Float(i)*side <= limit }
 	case sdk.TypeDecimal:
-		return b.Unscaled(i).Cmp(other.Unscaled(0)), true
+		return func(o *Buffer, i int) bool { return o.Unscaled(i).Cmp(b.Unscaled(0)) != beyond }
 	case sdk.TypeString:
-		return bytes.Compare(b.Raw(i), other.Raw(0)), true
+		return func(o *Buffer, i int) bool { return bytes.Compare(o.Raw(i), b.Raw(0)) != beyond }
 	}
-	return cmp.Compare(b.Int(i), other.Int(0)), true
+	limit := b.Int(0)
+	return func(o *Buffer, i int) bool { return cmp.Compare(o.Int(i), limit) != beyond }
 }

@@ -71,6 +71,8 @@ func (t translator) member(e, list ast.Expr) term[bool] {
 
 func (t translator) compare(a, b ast.Expr, want signs) term[bool] {
 	switch {
+	case t.has(a, types.StringType) && want == accepts[operators.Equals]:
+		return binary(t.text(a), t.text(b), bytes.Equal)
 	case t.has(a, types.StringType):
 		return binary(t.text(a), t.text(b), func(x, y []byte) bool { return want[1+bytes.Compare(x, y)] })
 	case t.has(a, types.TimestampType):
