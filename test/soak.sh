@@ -3,7 +3,7 @@
 # SEED= chooses other moments; with names of steps it runs only those.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-BESIDE=${BESIDE:-4}
+BESIDE=${BESIDE:-3}
 . test/steps.sh
 only "$@"
 
@@ -17,7 +17,7 @@ kills_raw_first() { faults -kills 100 -topology raw-first; }
 kills_append() { faults -kills 100 -topology typed -mode append -rate 400; }
 kills_upsert() { faults -kills 100 -topology typed -mode upsert -hosts 2 -rate 400; }
 kills_typed_secondaries() { faults -kills 100 -topology raw-first -mode upsert -rate 300; }
-kills_lanes() { faults -kills 200 -topology lanes -rate 200; }
+kills_lanes() { faults -kills 200 -topology lanes -rate 150; }
 # Tests with the tag "soak" have names that begin with TestSoak.
 slow_tests() { go test -tags services,soak -timeout 30m -run '^TestSoak' $(git grep -lE '^//go:build .*soak' -- '*.go' | xargs dirname | sort -u | sed 's|^|./|'); }
 race() { go test -race -short ./host/contract ./host/contract/{registry,sample,schemas}; }

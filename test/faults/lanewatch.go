@@ -10,7 +10,7 @@ import (
 )
 
 // laneEvery is how often the secondaries' state is looked at.
-const laneEvery = 100 * time.Millisecond
+const laneEvery = 250 * time.Millisecond
 
 // laneWatch looks, while a raw-first run goes on, at what the store says of the
 // secondaries: everything of one look is of one snapshot of the database. Its

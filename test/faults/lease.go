@@ -19,7 +19,7 @@ const (
 	// clockJump is how far, in seconds: longer than any lease.
 	clockJump = 3600
 	// takenWithin is how long a sleeper's window may stay its own.
-	takenWithin = 90 * time.Second
+	takenWithin = 60 * time.Second
 	// awakeFor is how long a window is held by its new holder after the old
 	// one woke.
 	awakeFor = 1500 * time.Millisecond

@@ -52,7 +52,7 @@ func Listen(path string) (*Server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("listen for fault points: %w", err)
 	}
-	s := &Server{ln: ln, live: map[Process]net.Conn{}, reached: make(chan Reached, 64), changed: make(chan struct{})}
+	s := &Server{ln: ln, live: map[Process]net.Conn{}, reached: make(chan Reached, 1), changed: make(chan struct{})}
 	s.wg.Go(s.accept)
 	return s, nil
 }
@@ -90,7 +90,13 @@ func (s *Server) Disarm() {
 	s.disarm()
 }
 
+// disarm also releases a process that has reached the point since Wait gave up.
 func (s *Server) disarm() {
+	select {
+	case r := <-s.reached:
+		s.release(r)
+	default:
+	}
 	if s.armed == nil {
 		return
 	}
@@ -124,6 +130,10 @@ func (s *Server) Wait(ctx context.Context, id int) (Reached, error) {
 func (s *Server) Release(r Reached) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.release(r)
+}
+
+func (s *Server) release(r Reached) {
 	if c := s.live[r.Process]; c != nil {
 		fmt.Fprintf(c, "release %d\n", r.ID)
 	}

@@ -59,6 +59,7 @@ func TestArmGoesToTheRoleAlsoWhenItStartsLater(t *testing.T) {
 	host.want(t, fmt.Sprintf("disarm %d", first))
 
 	fmt.Fprintf(late, "reached %d fsync\n", first) // too late: taken back
+	late.want(t, fmt.Sprintf("release %d", first))
 	fmt.Fprintf(late, "reached %d link\n", second)
 	r, err := s.Wait(ctx, second)
 	if err != nil {
@@ -70,6 +71,10 @@ func TestArmGoesToTheRoleAlsoWhenItStartsLater(t *testing.T) {
 	next := dial(t, path, "hello sink 12 10") // replaces the victim
 	third := s.Arm("close", 1, sink)
 	next.want(t, fmt.Sprintf("arm %d close 1", third))
+	fmt.Fprintf(next, "reached %d close\n", third) // and nobody waits any more
+	next.want(t, fmt.Sprintf("disarm %d", third))
+	s.Disarm()
+	next.want(t, fmt.Sprintf("release %d", third))
 	if want := (Reached{Process{"sink", 11, 10}, second, "link"}); r != want {
 		t.Fatalf("reached %+v, want %+v", r, want)
 	}

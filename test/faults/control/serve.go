@@ -34,23 +34,22 @@ func (s *Server) serve(c net.Conn) {
 		var r Reached
 		if n, _ := fmt.Sscanf(lines.Text(), "reached %d %s", &r.ID, &r.Point); n == 2 {
 			r.Process = p
-			s.took(r.ID)
-			select {
-			case s.reached <- r:
-			default: // nobody has asked for 64 reports: they are old ones
-			}
+			s.took(r)
 		}
 	}
 }
 
 // took disarms what was reached: the process that replaces the victim must not
-// stop there too.
-func (s *Server) took(id int) {
+// stop there too. Whoever comes second or too late goes on, or would stand for ever.
+func (s *Server) took(r Reached) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.armed != nil && s.armed.id == id {
-		s.disarm()
+	if s.armed == nil || s.armed.id != r.ID {
+		s.release(r)
+		return
 	}
+	s.disarm()
+	s.reached <- r
 }
 
 func (s *Server) set(p Process, c net.Conn) {

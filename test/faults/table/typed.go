@@ -58,7 +58,8 @@ func (r *Reader) HasColumn(ctx context.Context, table, column string) (has bool,
 
 // missingWitness selects the witnesses of a span of raw that a typed copy lacks.
 const missingWitness = `select r."partition", r."position" from ` + Raw + ` r where r."partition" = $1 and r."position" >= $2 and r."position" < $3
-	and r.key like '` + orders.WitnessPrefix + `%' and not exists (select from ` + Copy + ` c where c.id = convert_from(r.key, 'UTF8')) limit 1000`
+	and r.key like '` + orders.WitnessPrefix + `%' and not exists (select from ` + Copy + ` c where c.id = convert_from(r.key, 'UTF8') collate "default" offset 0) limit 1000`
 
-// orderIndex spares that query a scan of the copy.
+// orderIndex spares that query a scan of the copy. Its collation and its offset see to
+// it that the index is used.
 const orderIndex = "create index if not exists faults_order on " + Copy + " (id)"
