@@ -30,8 +30,9 @@ func Start(cmd *exec.Cmd, name, log string, onOrphan syscall.Signal) (*Process, 
 	if cmd.SysProcAttr == nil {
 		cmd.SysProcAttr = &syscall.SysProcAttr{}
 	}
-	// A group of its own: an interrupt at the terminal is for the test.
-	cmd.SysProcAttr.Setpgid = true
+	// A session of its own: an interrupt at the terminal is for the test, and Linux shares
+	// out CPU time by session, of which PostgreSQL has one for each backend.
+	cmd.SysProcAttr.Setsid = true
 	cmd.SysProcAttr.Pdeathsig = onOrphan
 	if err := cmd.Start(); err != nil {
 		return nil, fmt.Errorf("start %s: %w", name, err)
