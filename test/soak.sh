@@ -26,18 +26,18 @@ mutants() { test/mutants.sh all; }
 
 test/setup.sh chromium
 step kills_lanes
-step kills_typed_secondaries
+step slow_tests
+step kills_zerobus
+step kills_named
 step kills_postgres
 step mutants
+step world
 step kills_two_hosts
+step kills_typed_secondaries
 step kills_raw_first
 step kills_upsert
 step kills_append
-step kills_zerobus
 step kills
-step kills_named
-step world
-step slow_tests
 step race
 finish
 printf '\nAll of it passed, in %s s.\n' "$SECONDS"

@@ -4,12 +4,9 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-
-	"github.com/twg-io/twg/test/faults/verify"
 )
 
 // portion sends a tick's records: plainly, or in a transaction that is
@@ -27,78 +24,69 @@ func (p *Producer) portion(ctx context.Context, rng *rand.Rand, n *int64, count 
 	p.transaction(ctx, first, *n, how == 0)
 }
 
-func (p *Producer) transaction(ctx context.Context, from, next int64, commit bool) {
+// transaction reports whether it has ended as asked. If the broker goes away meanwhile, a
+// commit may have been carried out or not, and the driver's epoch may be stale. A new driver
+// then ends whatever is still open.
+func (p *Producer) transaction(ctx context.Context, from, next int64, commit bool) bool {
 	if err := p.begin(); err != nil {
 		p.fail(fmt.Errorf("begin transaction: %w", err))
-		return
+		return false
 	}
-	var mu sync.Mutex
-	var places []verify.Place
+	var records []*kgo.Record
 	for i := from; i < next; i++ {
-		p.send(ctx, p.txn, p.shaped(i, Content(p.cfg.Seed, i, p.cfg.Topic, p.cfg.Partitions)), func(r *kgo.Record) {
-			mu.Lock()
-			defer mu.Unlock()
-			places = append(places, place(r))
-		})
+		records = append(records, p.shaped(i, Content(p.cfg.Seed, i, p.cfg.Topic, p.cfg.Partitions)))
 	}
-	if err := p.txn.Flush(ctx); err != nil {
-		p.fail(fmt.Errorf("flush transaction: %w", err))
-		return
+	sent := p.txn.ProduceSync(ctx, records...).FirstErr() == nil
+	ended := sent && p.txn.EndTransaction(ctx, kgo.TransactionEndTry(commit)) == nil
+	if p.count(records, sent && commit, ended); !ended {
+		p.fail(p.replaceDriver())
 	}
-	sure, err := p.end(ctx, commit)
-	if err != nil {
-		p.fail(fmt.Errorf("end transaction: %w", err))
-		return
-	}
+	return ended
+}
+
+func (p *Producer) count(records []*kgo.Record, commit, ended bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	switch {
-	case !sure:
-		p.unsure += len(places)
-	case commit:
-		p.real = append(p.real, places...)
-	default:
-		p.aborted += len(places)
+	for _, r := range records {
+		switch {
+		case commit && ended:
+			p.real = append(p.real, place(r))
+		case commit:
+			p.unsure++
+		case ended:
+			p.aborted++
+		}
 	}
 }
 
 const (
-	// endWithin bounds the end of a transaction while the broker is away.
-	endWithin = 60 * time.Second
-	endEvery  = 200 * time.Millisecond
+	// beginWithin bounds the wait for a broker that is away.
+	beginWithin = 2 * time.Minute
+	beginEvery  = 200 * time.Millisecond
 )
 
 // begin begins a transaction. A driver whose producer ID could not be had,
 // because the broker went away in that moment, never asks for one again: then
 // another takes its place.
 func (p *Producer) begin() error {
-	deadline := time.Now().Add(endWithin)
+	deadline := time.Now().Add(beginWithin)
 	for {
 		err := p.txn.BeginTransaction()
 		if err == nil || time.Now().After(deadline) {
 			return err
 		}
-		time.Sleep(endEvery)
-		txn, err := openTransactional(p.cfg)
-		if err != nil {
+		time.Sleep(beginEvery)
+		if err := p.replaceDriver(); err != nil {
 			return err
 		}
-		p.txn.Close()
-		p.txn = txn
 	}
 }
 
-// end ends the transaction. If the broker goes away meanwhile, a commit may
-// have been carried out or not: the driver then wants an abort, which ends
-// whatever is still open. sure: it is known how the transaction ended.
-func (p *Producer) end(ctx context.Context, commit bool) (sure bool, err error) {
-	deadline := time.Now().Add(endWithin)
-	if err = p.txn.EndTransaction(ctx, kgo.TransactionEndTry(commit)); err == nil {
-		return true, nil
+func (p *Producer) replaceDriver() error {
+	txn, err := openTransactional(p.cfg)
+	if err == nil {
+		p.txn.Close()
+		p.txn = txn
 	}
-	for err != nil && time.Now().Before(deadline) {
-		time.Sleep(endEvery)
-		err = p.txn.EndTransaction(ctx, kgo.TryAbort)
-	}
-	return !commit, err
+	return err
 }

@@ -113,7 +113,12 @@ func (p *Producer) last(ctx context.Context, n int64) {
 	if err := p.plain.Flush(ctx); err != nil {
 		p.fail(fmt.Errorf("flush producer: %w", err))
 	}
-	p.transaction(ctx, n, n+16*int64(p.cfg.Partitions), false)
+	for range 2 { // the first may meet a driver that the last outage has left stale
+		if p.transaction(ctx, n, n+16*int64(p.cfg.Partitions), false) {
+			return
+		}
+	}
+	p.fail(errors.New("the last transaction could not be ended"))
 }
 
 func (p *Producer) send(ctx context.Context, c *kgo.Client, r *kgo.Record, landed func(*kgo.Record)) {
