@@ -56,7 +56,7 @@ type cell struct {
 func newBuilder(c *Contract, mode Mode, r *reader) *builder {
 	b := &builder{Contract: c, upsert: mode == Upsert && c.key != nil, reader: r, root: newSlot("", ""), schema: table.Schema(c.table)}
 	b.dialect.Decimals = c.spec.Decimals
-	b.evaluator, b.direct.Column, b.broken = expr.NewEvaluator(b.variable), b.column, brokenRules(c.spec.Rules)
+	b.evaluator, b.broken = expr.NewEvaluator(b.variable), brokenRules(c.spec.Rules)
 	if c.debezium() {
 		b.placeholder = newPlaceholder(c.spec.Placeholder)
 	}
@@ -67,6 +67,7 @@ func newBuilder(c *Contract, mode Mode, r *reader) *builder {
 		b.other = b.addBuffer(sdk.TypeJSON)
 	}
 	b.frameRows, b.deletes, b.unchangedOf = b.addBuffer(sdk.TypeInt32), b.addBuffer(sdk.TypeBool), b.addBuffer(sdk.TypeBytes)
+	b.direct.Variables = b.variables()
 	return b
 }
 

@@ -65,15 +65,13 @@ func TestDirectConditionsAgreeWithCEL(t *testing.T) {
 	const conditions, rows = 1000, 200
 	r, at, decisions := rand.New(rand.NewPCG(1, 2)), 0, 0
 	variables, buffers := edgeColumns(r, rows)
-	row := expr.Row{Column: func(i int) *column.Buffer {
-		if i == at%50 { // it has no value
-			return nil
-		}
-		return buffers[i]
-	}}
+	row, errs := expr.Row{}, make([]error, 50)
+	for i, b := range buffers {
+		row.Variables = append(row.Variables, expr.Variable{Buffer: b, Err: &errs[i]})
+	}
 	variable := func(i int) expr.Val {
-		if b := row.Column(i); b != nil {
-			return expr.OfColumn(b, at)
+		if errs[i] == nil {
+			return expr.OfColumn(buffers[i], at)
 		}
 		return nil
 	}
@@ -82,6 +80,8 @@ func TestDirectConditionsAgreeWithCEL(t *testing.T) {
 		text := expand(r, "BOOL")
 		p, mistake := expr.Compile(text, variables, boolType)
 		for at = 0; at < rows && mistake == nil; at++ {
+			clear(errs)
+			errs[at%len(errs)] = expr.ErrUnknown
 			got, decided := row.Test(p, at)
 			if !decided {
 				continue

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/twg-io/twg/host/contract/column"
 	"github.com/twg-io/twg/host/contract/expr"
 	"github.com/twg-io/twg/host/contract/spec"
 	"github.com/twg-io/twg/host/contract/value"
@@ -114,11 +113,11 @@ func (b *builder) test(p *expr.Program) (bool, error) {
 	return b.evaluator.Test(p)
 }
 
-func (b *builder) column(i int) *column.Buffer {
-	if b.cells[i].err != nil {
-		return nil
+func (b *builder) variables() (out []expr.Variable) {
+	for i := range b.cells {
+		out = append(out, expr.Variable{Buffer: b.cells[i].buffer, Err: &b.cells[i].err})
 	}
-	return b.cells[i].buffer
+	return out
 }
 
 func (b *builder) variable(i int) expr.Val {

@@ -14,10 +14,15 @@ import (
 // Row lets common conditions run directly on columns, without allocating. Whatever is
 // unusual (a null operand, NaN, an overflow) is left to CEL, and so is every error.
 type Row struct {
-	// Column returns variable i, or nil if it has no value.
-	Column    func(i int) *column.Buffer
+	Variables []Variable
 	index     int
 	undecided bool
+}
+
+// Variable is a column, which has no value in the row while *Err is set.
+type Variable struct {
+	Buffer *column.Buffer
+	Err    *error
 }
 
 // Test evaluates a condition on the values at index. Unless it is decided, ask an Evaluator.
@@ -70,17 +75,31 @@ type translator struct {
 	inputs    map[string]int
 }
 
+// variable finds a variable that has one of the kinds.
+func (t translator) variable(e ast.Expr, kinds ...sdk.TypeKind) (int, bool) {
+	i, ok := t.inputs[e.AsIdent()]
+	return i, ok && e.Kind() == ast.IdentKind && slices.Contains(kinds, t.variables[i].Type.Kind)
+}
+
+// operand returns variable i, or nil if only CEL can decide.
+func (r *Row) operand(i int) *column.Buffer {
+	if v := r.Variables[i]; *v.Err == nil && !v.Buffer.IsNull(r.index) {
+		return v.Buffer
+	}
+	r.undecided = true
+	return nil
+}
+
 // read is the term of a variable that has one of the kinds.
 func read[T any](t translator, e ast.Expr, get func(*column.Buffer, int) T, kinds ...sdk.TypeKind) term[T] {
-	i, ok := t.inputs[e.AsIdent()]
-	if !ok || e.Kind() != ast.IdentKind || !slices.Contains(kinds, t.variables[i].Type.Kind) {
+	i, ok := t.variable(e, kinds...)
+	if !ok {
 		return nil
 	}
 	return func(r *Row) (none T) {
-		if b := r.Column(i); b != nil && !b.IsNull(r.index) {
+		if b := r.operand(i); b != nil {
 			return get(b, r.index)
 		}
-		r.undecided = true
 		return none
 	}
 }

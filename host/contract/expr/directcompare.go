@@ -46,9 +46,9 @@ func (t translator) isNull(e ast.Expr) term[bool] {
 		return nil
 	}
 	return func(r *Row) bool {
-		b := r.Column(i)
-		r.require(b != nil)
-		return b != nil && b.IsNull(r.index)
+		v := r.Variables[i]
+		r.require(*v.Err == nil)
+		return *v.Err == nil && v.Buffer.IsNull(r.index)
 	}
 }
 
@@ -105,7 +105,7 @@ func (t translator) text(e ast.Expr) term[[]byte] {
 	if v, ok := e.AsLiteral().(types.String); ok {
 		return constant([]byte(v))
 	}
-	return read(t, e, (*column.Buffer).Raw, sdk.TypeString)
+	return t.readText(e)
 }
 
 func (t translator) matches(e, pattern ast.Expr) term[bool] {

@@ -33,7 +33,7 @@ func (t translator) exact(e ast.Expr) fixedPoint {
 	case t.has(e, decimalType):
 		return t.decimalVariable(e)
 	}
-	return fixedPoint{digits: read(t, e, (*column.Buffer).Int, sdk.TypeInt32, sdk.TypeInt64)}
+	return fixedPoint{digits: t.readInt(e)}
 }
 
 func exactLiteral(v Val) fixedPoint {
@@ -111,5 +111,5 @@ func (t translator) float(e ast.Expr) term[float64] {
 	case floatOperators[name] != nil && t.has(e, types.DoubleType):
 		return binary(t.float(args[0]), t.float(args[1]), floatOperators[name])
 	}
-	return read(t, e, (*column.Buffer).Float, sdk.TypeFloat64)
+	return t.readFloat(e)
 }
