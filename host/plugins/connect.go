@@ -35,7 +35,7 @@ func (p *Process) config(prog *program, sockets string, opt Options) *goplugin.C
 		SyncStdout:       p.tail,
 		SyncStderr:       p.tail,
 	}
-	cfg.GRPCDialOptions = append(wire.DialOptions(), grpc.WithTransportCredentials(newCorkedTLS(func() *tls.Config { return cfg.TLSConfig })))
+	cfg.GRPCDialOptions = append(wire.DialOptions(), grpc.WithTransportCredentials(wire.Credentials(func() *tls.Config { return cfg.TLSConfig })))
 	return cfg
 }
 

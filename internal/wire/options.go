@@ -16,7 +16,7 @@ const (
 	// everything; this one lets a frame's header through in one read and the
 	// payload around it. The write buffer should stay in a core's cache.
 	readBuffer  = 512
-	writeBuffer = 64 << 10
+	writeBuffer = 128 << 10
 
 	streamWindow = 16 << 20
 	connWindow   = 32 << 20

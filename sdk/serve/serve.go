@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -51,12 +52,14 @@ func Main(p sdk.Plugin) {
 	server := wire.NewServer(p, wire.Options{})
 	life := newLifetime(func(reason string) { leave(server, reason) })
 	onTerm(server)
+	var security mutualTLS
 	goplugin.Serve(&goplugin.ServeConfig{
 		HandshakeConfig: goplugin.HandshakeConfig{ProtocolVersion: wire.ProtocolVersion, MagicCookieKey: wire.CookieKey, MagicCookieValue: wire.CookieValue},
 		Plugins:         goplugin.PluginSet{wire.Service: &handler{server: server}},
 		Logger:          newPluginLogger(os.Stderr),
+		TLSProvider:     security.provide,
 		GRPCServer: func(opts []grpc.ServerOption) *grpc.Server {
-			return grpc.NewServer(append(append(opts, wire.ServerOptions()...), grpc.StatsHandler(life))...)
+			return grpc.NewServer(append(slices.Concat(opts, security.options(), wire.ServerOptions()), grpc.StatsHandler(life))...)
 		},
 	})
 	settle(server)

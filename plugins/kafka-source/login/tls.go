@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/twg-io/twg/sdk"
+	"github.com/twg-io/twg/sdk/socket"
 )
 
 // TLS says how connections are encrypted. An empty block uses the system's
@@ -60,8 +61,25 @@ func (t *TLS) Dial(ctx context.Context, network, address string) (net.Conn, erro
 	if t.Cert != "" || t.CertFile != "" {
 		config.GetClientCertificate = t.certificate
 	}
-	dialer := tls.Dialer{NetDialer: &net.Dialer{Timeout: attemptTimeout}, Config: config}
-	return dialer.DialContext(ctx, network, address)
+	if config.ServerName == "" {
+		config.ServerName, _, _ = net.SplitHostPort(address) // dialing reports a wrong one
+	}
+	return dialTLS(ctx, network, address, config)
+}
+
+func dialTLS(ctx context.Context, network, address string, config *tls.Config) (net.Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
+	defer cancel()
+	raw, err := new(net.Dialer).DialContext(ctx, network, address)
+	if err != nil {
+		return nil, err
+	}
+	conn := tls.Client(socket.Direct(raw), config)
+	if err := conn.HandshakeContext(ctx); err != nil {
+		raw.Close()
+		return nil, err
+	}
+	return conn, nil
 }
 
 // roots are the authorities to trust; nil stands for the system's.

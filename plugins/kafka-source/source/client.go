@@ -3,9 +3,16 @@ package source
 import (
 	"context"
 	"log/slog"
+	"net"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/twg-io/twg/sdk/socket"
 )
+
+// dialTimeout is franz-go's own.
+const dialTimeout = 10 * time.Second
 
 // maxResponse bounds one response: a batch that is larger than what was asked
 // for comes whole.
@@ -29,6 +36,8 @@ func (s *Settings) clientOptions(log *slog.Logger, g groupCallbacks) []kgo.Opt {
 	}
 	if s.TLS != nil {
 		opts = append(opts, kgo.Dialer(s.TLS.Dial))
+	} else {
+		opts = append(opts, kgo.Dialer(socket.Dialing((&net.Dialer{Timeout: dialTimeout}).DialContext)))
 	}
 	if s.SASL != nil {
 		opts = append(opts, kgo.SASL(s.SASL.Login()))

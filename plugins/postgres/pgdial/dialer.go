@@ -16,6 +16,7 @@ import (
 
 	"github.com/twg-io/twg/plugins/postgres/trouble"
 	"github.com/twg-io/twg/sdk"
+	"github.com/twg-io/twg/sdk/socket"
 )
 
 // Options bound what a connection may take.
@@ -124,7 +125,7 @@ func (d *Dialer) login(ctx context.Context) (*pgx.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	cfg.ConnectTimeout = d.opt.ConnectTimeout
+	cfg.ConnectTimeout, cfg.DialFunc = d.opt.ConnectTimeout, socket.Dialing(cfg.DialFunc)
 	cfg.ValidateConnect = pgconn.ValidateConnectTargetSessionAttrsReadWrite
 	delete(cfg.RuntimeParams, "synchronous_commit")
 	cfg.RuntimeParams["client_encoding"] = "UTF8"

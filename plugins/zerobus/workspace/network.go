@@ -15,6 +15,8 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+
+	"github.com/twg-io/twg/sdk/socket"
 )
 
 // Network is the way to the workspace and to its Zerobus endpoint.
@@ -69,7 +71,7 @@ func (n Network) Dialer(server *url.URL) func(ctx context.Context, address strin
 }
 
 func dialDirectly(ctx context.Context, address string) (net.Conn, error) {
-	return new(net.Dialer).DialContext(ctx, "tcp", address)
+	return socket.Dialing(new(net.Dialer).DialContext)(ctx, "tcp", address)
 }
 
 // dial connects to host:port, through the proxy if there is one.

@@ -1,4 +1,4 @@
-package plugins
+package wire
 
 import (
 	"bytes"
@@ -62,7 +62,7 @@ func corkedPair(t *testing.T) (client net.Conn, under *countedConn, got *bytes.B
 	})
 	under = &countedConn{Conn: near}
 	config := &tls.Config{RootCAs: roots, ServerName: "localhost"}
-	client, info, err := newCorkedTLS(func() *tls.Config { return config }).ClientHandshake(t.Context(), "ignored", under)
+	client, info, err := Credentials(func() *tls.Config { return config }).ClientHandshake(t.Context(), "ignored", under)
 	if err != nil || info == nil {
 		t.Fatal(err)
 	}

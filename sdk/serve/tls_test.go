@@ -1,0 +1,79 @@
+package serve
+
+import (
+	"bufio"
+	"crypto/ecdsa"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/base64"
+	"encoding/pem"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"strings"
+	"testing"
+
+	"golang.org/x/net/nettest"
+
+	"github.com/twg-io/twg/internal/wire"
+)
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+// clientCertificate has a name and a key of its own, as a host's has.
+func clientCertificate() tls.Certificate {
+	c := must(newCertificate())
+	own, key := must(x509.ParseCertificate(c.Certificate[0])), c.PrivateKey.(*ecdsa.PrivateKey)
+	own.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}
+	c.Certificate[0] = must(x509.CreateCertificate(nil, own, own, key.Public(), key))
+	return c
+}
+
+// started plays go-plugin's part for a host, and returns the handshake that it reads.
+func started(t *testing.T, host tls.Certificate) (*mutualTLS, []string) {
+	t.Setenv(hostCertificateKey, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: host.Certificate[0]})))
+	r, w, err := os.Pipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func(stdout *os.File) { os.Stdout.Close(); os.Stdout = stdout }(os.Stdout)
+	os.Stdout = w
+	var m mutualTLS
+	must(m.provide())
+	fmt.Println("1|1|unix|/tmp/socket|grpc|")
+	return &m, strings.Split(strings.TrimSpace(must(bufio.NewReader(r).ReadString('\n'))), "|")
+}
+
+func TestOnlyTheHostIsServed(t *testing.T) {
+	host := clientCertificate()
+	m, handshake := started(t, host)
+	plugin := x509.NewCertPool()
+	plugin.AddCert(must(x509.ParseCertificate(must(base64.RawStdEncoding.DecodeString(handshake[len(handshake)-1])))))
+	for name, shown := range map[string][]tls.Certificate{"host": {host}, "stranger": {clientCertificate()}, "nobody": nil} {
+		l := must(nettest.NewLocalListener("unix"))
+		client := tls.Client(must(net.Dial("unix", l.Addr().String())), &tls.Config{ServerName: "localhost", RootCAs: plugin, Certificates: shown, NextProtos: []string{"h2"}})
+		go func() { _, _ = io.Copy(io.Discard, client) }()
+		_, _, err := wire.Credentials(func() *tls.Config { return m.config }).ServerHandshake(must(l.Accept()))
+		if (err == nil) != (name == "host") {
+			t.Errorf("%s: %v", name, err)
+		}
+		client.Close()
+		l.Close()
+	}
+}
+
+func TestTLSIsUsedIfAndOnlyIfTheHostAsks(t *testing.T) {
+	for value, fails := range map[string]bool{"": false, "no PEM": true} {
+		t.Setenv(hostCertificateKey, value)
+		var m mutualTLS
+		if config, err := m.provide(); config != nil || m.options() != nil || (err != nil) != fails {
+			t.Errorf("%q: %v, %v", value, config, err)
+		}
+	}
+}
