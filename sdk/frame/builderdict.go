@@ -1,6 +1,9 @@
 package frame
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // streamDict and nameDict keep what they have seen beyond Reset, so that the
 // streams and names that come again cost no allocation. gen tells what
@@ -72,7 +75,13 @@ func (d *nameDict) reset() {
 	}
 }
 
+// fewNames are found faster by comparing than by hashing.
+const fewNames = 8
+
 func (d *nameDict) index(name string) int {
+	if k := slices.Index(d.list[:min(len(d.list), fewNames)], name); k >= 0 {
+		return k
+	}
 	e, ok := d.seen[name]
 	if ok && e.gen == d.gen {
 		return e.index

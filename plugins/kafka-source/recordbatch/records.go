@@ -115,9 +115,14 @@ func (c *cursor) byte() {
 }
 
 func (c *cursor) varint() int64 {
-	if len(c.in) > 0 && c.in[0] < 0x80 { // nearly all are one byte
+	if len(c.in) > 0 && c.in[0] < 0x80 { // most are one byte
 		u := c.in[0]
 		c.in = c.in[1:]
+		return int64(u>>1) ^ -int64(u&1)
+	}
+	if len(c.in) > 1 && c.in[1] < 0x80 { // or two
+		u := uint16(c.in[0]&0x7f) | uint16(c.in[1])<<7
+		c.in = c.in[2:]
 		return int64(u>>1) ^ -int64(u&1)
 	}
 	v, n := binary.Varint(c.in)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"unsafe"
 
 	"github.com/twg-io/twg/plugins/kafka-source/recordbatch"
 	"github.com/twg-io/twg/sdk"
@@ -44,24 +45,21 @@ func (s *sender) rows(ctx context.Context, r *run, b *recordbatch.Batch) error {
 	return nil
 }
 
-// take puts a record into s.rec and returns its size.
+// take puts a record into s.rec and returns its size. Like the rest of it, header
+// names stay where they are until the builder copies them.
 func (s *sender) take(rec *recordbatch.Record, kind frame.TimestampKind) int {
-	size := len(rec.Key) + len(rec.Value)
-	s.headers = s.headers[:0]
+	r, size := &s.rec, len(rec.Key)+len(rec.Value)
+	r.Position, r.TimestampMS, r.TimestampKind, r.Key, r.Value, r.Headers = rec.Offset, rec.TimestampMS, kind, rec.Key, rec.Value, r.Headers[:0]
 	for _, h := range rec.Headers {
-		s.headers = append(s.headers, frame.Header{Name: s.names.of(h.Name), Value: h.Value})
+		r.Headers = append(r.Headers, frame.Header{Name: unsafe.String(unsafe.SliceData(h.Name), len(h.Name)), Value: h.Value})
 		size += len(h.Name) + len(h.Value)
-	}
-	s.rec = frame.Record{
-		Position: rec.Offset, TimestampMS: rec.TimestampMS, TimestampKind: kind,
-		Key: rec.Key, Value: rec.Value, Headers: s.headers,
 	}
 	return size
 }
 
 // add appends s.rec to the frame, after sending what leaves no room for it.
 func (s *sender) add(ctx context.Context, r *run, size int, compressed int64) error {
-	weight := size + rowOverhead + headerOverhead*len(s.headers)
+	weight := size + rowOverhead + headerOverhead*len(s.rec.Headers)
 	n := s.builder.NumRecords()
 	if n > 0 && (n >= s.limits.FrameRecords || s.bytes+weight > s.limits.FrameBytes) {
 		if err := s.flush(ctx); err != nil {
@@ -118,22 +116,4 @@ func (s *sender) takeCursor(r *run) {
 	if r.cursor != nil {
 		s.cursors, r.cursor = append(s.cursors, *r.cursor), nil
 	}
-}
-
-// names keeps header names as strings, so that a name that comes again costs
-// no allocation.
-type names map[string]string
-
-const maxNames = 4096
-
-func (n *names) of(b []byte) string {
-	if s, ok := (*n)[string(b)]; ok {
-		return s
-	}
-	if *n == nil || len(*n) >= maxNames {
-		*n = make(names)
-	}
-	s := string(b)
-	(*n)[s] = s
-	return s
 }

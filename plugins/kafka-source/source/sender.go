@@ -26,11 +26,9 @@ type sender struct {
 	expand  *recordbatch.Decompressor
 	records recordbatch.Reader
 	aborted recordbatch.Aborted
-	names   names
 
 	builder frame.Builder
 	rec     frame.Record
-	headers []frame.Header
 	spans   []sdk.Span
 	runs    []*run // of spans
 	cursors []sdk.Cursor
