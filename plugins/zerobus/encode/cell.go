@@ -16,10 +16,8 @@ type cell struct {
 	items []cell // of an array or a struct
 }
 
-// bytesCell does not copy b, which must stay as it is until the row is encoded.
-func bytesCell(b []byte) cell {
-	return cell{null: b == nil, s: unsafe.String(unsafe.SliceData(b), len(b))}
-}
+// setBytes does not copy b, which must stay as it is until the row is encoded.
+func (c *cell) setBytes(b []byte) { c.null, c.s = b == nil, unsafe.String(unsafe.SliceData(b), len(b)) }
 
 func textCell(s string) cell { return cell{s: s, utf8: utf8.ValidString(s)} }
 

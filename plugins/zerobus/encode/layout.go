@@ -31,8 +31,9 @@ type Shape struct {
 
 // Layout encodes rows of one shape for one table. It does not change.
 type Layout struct {
-	encoding Encoding
-	fields   []field
+	encoding       Encoding
+	fields         []field
+	takesAnyRecord bool
 }
 
 // field is a column of the table that gets values.
@@ -44,6 +45,7 @@ type field struct {
 
 	// These follow from Type, and spare each value the lookup.
 	wire         protowire.Type
+	tag          uint64
 	text, nested bool
 	spareBits    uint // of an int64
 }
@@ -55,7 +57,7 @@ func (s Shape) Bind(columns []delta.Column, e Encoding) (*Layout, error) {
 	if len(b.diff) > 0 {
 		return nil, errors.New(strings.Join(b.diff, "; "))
 	}
-	return &Layout{e, fields}, nil
+	return &Layout{e, fields, e == Proto && takesAnyRecord(fields)}, nil
 }
 
 type binder struct {
@@ -89,6 +91,7 @@ var identifier = regexp.MustCompile(`^[A-Za-z_]\w*$`)
 
 func (b *binder) field(path string, f field) field {
 	f.wire, f.spareBits = wireType(f.Type.Kind), uint(64-f.Type.Kind.Bits())%64
+	f.tag = protowire.EncodeTag(f.number(), f.wire)
 	f.text, f.nested = f.Type.Kind == delta.String, f.Type.Kind == delta.Array || f.Type.Kind == delta.Struct
 	switch {
 	case !fits(f.from, f.Type):

@@ -47,9 +47,7 @@ func (f *field) appendProto(dst []byte, c *cell) ([]byte, error) {
 	return appendText(dst, c.s), nil
 }
 
-func (f *field) appendTag(dst []byte) []byte {
-	return binary.AppendUvarint(dst, protowire.EncodeTag(f.number(), f.wire))
-}
+func (f *field) appendTag(dst []byte) []byte { return binary.AppendUvarint(dst, f.tag) }
 
 func appendText(dst []byte, s string) []byte {
 	return append(binary.AppendUvarint(dst, uint64(len(s))), s...)
@@ -78,8 +76,16 @@ func (f *field) appendRepeated(dst []byte, items []cell) (_ []byte, err error) {
 }
 
 func appendNested(dst []byte, fields []field, row []cell) ([]byte, error) {
-	start := len(dst)
-	dst, err := appendMessage(dst, fields, row)
-	var length [binary.MaxVarintLen64]byte
-	return slices.Insert(dst, start, protowire.AppendVarint(length[:0], uint64(len(dst)-start))...), err
+	out, err := appendMessage(append(dst, 0), fields, row)
+	return setLength(out, len(dst)+1), err
+}
+
+// setLength puts the length of b[start:] into the byte before it, which is mostly enough.
+func setLength(b []byte, start int) []byte {
+	size := len(b) - start
+	if size >= 0x80 {
+		return slices.Replace(b, start-1, start, binary.AppendUvarint(make([]byte, 0, binary.MaxVarintLen64), uint64(size))...)
+	}
+	b[start-1] = byte(size)
+	return b
 }

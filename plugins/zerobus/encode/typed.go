@@ -24,7 +24,7 @@ func (e *Encoder) Typed(l *Layout, b *sdk.Batch, rows *table.Rows, i int) ([]byt
 	for k, values := range rows.Columns {
 		e.row = append(e.row, l.fields[k].read(values, i))
 	}
-	e.addOrigin(b, rows.FrameRow(i))
+	e.row = append(e.row, e.origin.of(b, rows.FrameRow(i))...)
 	return e.finish(l)
 }
 
@@ -65,7 +65,9 @@ func (f *field) readScalar(values arrow.Array, i int) cell {
 		return cell{s: a.ValueString(i)}
 	}
 	// Decimals, times, UUIDs, and lists or structs for a column of text.
-	return bytesCell(bytes.Trim(table.AppendJSON(nil, f.from, values, i), `"`))
+	var c cell
+	c.setBytes(bytes.Trim(table.AppendJSON(nil, f.from, values, i), `"`))
+	return c
 }
 
 func (f *field) readList(a *array.List, i int) cell {
