@@ -117,6 +117,7 @@ func textBounds(longest int) boundsFunc {
 				return nil, nil
 			case low == nil:
 				low, high = v, v
+			case initial(low) < initial(v) && initial(v) < initial(high):
 			case bytes.Compare(v[4:], high[4:]) > 0:
 				high = v
 			case bytes.Compare(v[4:], low[4:]) < 0:
@@ -125,4 +126,12 @@ func textBounds(longest int) boundsFunc {
 		}
 		return low, high
 	}
+}
+
+// initial is the first byte of a byte array, which decides most comparisons, or else -1.
+func initial(v []byte) int {
+	if len(v) > 4 {
+		return int(v[4])
+	}
+	return -1
 }

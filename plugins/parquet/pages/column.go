@@ -75,10 +75,7 @@ func (c *Column) Text(rep int, v string)  { addArray(c, rep, v) }
 
 func addArray[T string | []byte](c *Column, rep int, v T) {
 	if d := c.dictionary; d != nil {
-		if d.indexes == nil || d.last != string(v) {
-			d.find(string(v))
-		}
-		binary.NativeEndian.PutUint32(c.defined(rep, 4), d.lastIndex)
+		binary.NativeEndian.PutUint32(c.defined(rep, 4), indexIn(d, v))
 		return
 	}
 	to := c.defined(rep, 4+len(v))
@@ -93,9 +90,7 @@ func (c *Column) defined(rep, size int) []byte { return c.next(rep, c.leaf.MaxDe
 func (c *Column) next(rep, def, size int) []byte {
 	p := &c.open
 	if rep == 0 {
-		if p.count > 0 && (len(p.values)+size > c.pageBytes || p.count*8 >= c.pageBytes) {
-			c.turnPage()
-		}
+		c.makeRoom(size)
 		c.rows++
 	}
 	if c.leaf.MaxRepetitionLevel > 0 {
@@ -106,12 +101,14 @@ func (c *Column) next(rep, def, size int) []byte {
 	}
 	p.count++
 	c.size += 8
-	at := len(p.values)
-	if at+size > cap(p.values) {
-		p.values = grow(p.values, size)
+	return p.extend(size)
+}
+
+// makeRoom turns the page unless a row that begins with size bytes belongs in it.
+func (c *Column) makeRoom(size int) {
+	if p := &c.open; p.count > 0 && (len(p.values)+size > c.pageBytes || p.count*8 >= c.pageBytes) {
+		c.turnPage()
 	}
-	p.values = p.values[:at+size]
-	return p.values[at:]
 }
 
 // turnPage expects the next page to be like the last.

@@ -11,6 +11,13 @@ type dictionary struct {
 	lastIndex uint32
 }
 
+func indexIn[T string | []byte](d *dictionary, text T) uint32 {
+	if d.indexes == nil || d.last != string(text) {
+		d.find(string(text))
+	}
+	return d.lastIndex
+}
+
 // find makes text the last one.
 func (d *dictionary) find(text string) {
 	if d.indexes == nil {

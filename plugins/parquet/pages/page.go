@@ -33,6 +33,16 @@ type page struct {
 	err       error
 }
 
+// extend returns the place for size more bytes of values.
+func (p *page) extend(size int) []byte {
+	at := len(p.values)
+	if at+size > cap(p.values) {
+		p.values = grow(p.values, size)
+	}
+	p.values = p.values[:at+size]
+	return p.values[at:]
+}
+
 // start has the page encoded. It waits while the codec has no room.
 func (p *page) start(l *layout) *page {
 	p.done = make(chan struct{})

@@ -1,20 +1,33 @@
 package rawfile
 
 import (
+	"encoding/binary"
+
 	"github.com/twg-io/twg/plugins/parquet/pages"
 	"github.com/twg-io/twg/sdk/frame"
 )
 
-// AddOrigin adds the id, stream, position and timestamp of a frame's row i to the seven
-// columns that raw files begin with and typed files end with.
-func AddOrigin(c []*pages.Column, v frame.View, ids []byte, s *frame.Stream, i int) {
-	c[colID].Fixed(0, ids[i*16:][:16])
-	c[colCluster].Text(0, s.Cluster)
-	c[colTopic].Text(0, s.Topic)
-	c[colIncarnation].Text(0, s.Incarnation)
-	c[colPartition].Int32(0, s.Partition)
-	c[colPosition].Int64(0, v.Position(i))
-	c[colTimestamp].Int64(0, v.TimestampMS(i))
+// AddOrigin adds the id, stream, position and timestamp of a frame's rows [from, to) to
+// the seven columns that raw files begin with and typed files end with.
+func AddOrigin(c []*pages.Column, v frame.View, ids []byte, s *frame.Stream, from, to int) {
+	n := to - from
+	c[colID].Fill(n, func(room []byte, first int) { copy(room, ids[16*(from+first):]) })
+	c[colCluster].Repeat(n, s.Cluster)
+	c[colTopic].Repeat(n, s.Topic)
+	c[colIncarnation].Repeat(n, s.Incarnation)
+	c[colPartition].Fill(n, func(room []byte, _ int) {
+		for ; len(room) >= 4; room = room[4:] {
+			binary.LittleEndian.PutUint32(room, uint32(s.Partition))
+		}
+	})
+	c[colPosition].Fill(n, func(room []byte, first int) { putInt64s(room, from+first, v.Position) })
+	c[colTimestamp].Fill(n, func(room []byte, first int) { putInt64s(room, from+first, v.TimestampMS) })
+}
+
+func putInt64s(room []byte, row int, valueOf func(row int) int64) {
+	for ; len(room) >= 8; room, row = room[8:], row+1 {
+		binary.LittleEndian.PutUint64(room, uint64(valueOf(row)))
+	}
 }
 
 // addContent adds a row's key, value and headers, and returns their size.

@@ -53,18 +53,27 @@ func (w *Writer) Bytes() int64 { return w.bytes }
 // Append adds the frame's rows [from, to), all of stream s. ids holds the
 // record ids of all rows of the frame. Nothing of v is kept.
 func (w *Writer) Append(v frame.View, ids []byte, s frame.Stream, from, to int) error {
-	for i := from; i < to; i++ {
-		AddOrigin(w.file.Columns, v, ids, &s, i)
-		size := rowOverhead + w.addContent(v, i)
-		w.rows, w.bytes = w.rows+1, w.bytes+size
-		w.groupRows, w.groupBytes = w.groupRows+1, w.groupBytes+size
-		if w.groupRows >= w.opt.RowGroupRows || w.groupBytes >= RowGroupBytes {
+	for from < to {
+		end, full := w.fillGroup(v, from, to)
+		AddOrigin(w.file.Columns, v, ids, &s, from, end)
+		if from = end; full {
 			if err := w.EndRowGroup(); err != nil {
 				return err
 			}
 		}
 	}
 	return nil
+}
+
+// fillGroup adds the content of rows until the row group is full.
+func (w *Writer) fillGroup(v frame.View, from, to int) (end int, full bool) {
+	for end = from; end < to && !full; end++ {
+		size := rowOverhead + w.addContent(v, end)
+		w.rows, w.bytes = w.rows+1, w.bytes+size
+		w.groupRows, w.groupBytes = w.groupRows+1, w.groupBytes+size
+		full = w.groupRows >= w.opt.RowGroupRows || w.groupBytes >= RowGroupBytes
+	}
+	return end, full
 }
 
 // Finish completes the file. f's checksums are of what was really written.

@@ -59,9 +59,7 @@ func (w *Writer) Append(b *sdk.Batch, rows *table.Rows, from, to int) error {
 	for from < to {
 		end := min(to, from+min(chunkRows, w.opt.RowGroupRows-w.groupRows))
 		for _, add := range adders {
-			for i := from; i < end; i++ {
-				add(i, 0)
-			}
+			add(from, end)
 		}
 		w.addOrigin(b, rows, from, end)
 		if err := w.grew(end - from); err != nil {
@@ -72,13 +70,13 @@ func (w *Writer) Append(b *sdk.Batch, rows *table.Rows, from, to int) error {
 	return nil
 }
 
-func (w *Writer) bind(rows *table.Rows) []adder {
-	arrays, adders := make([]arrow.Array, len(w.columns)), make([]adder, len(w.columns))
+func (w *Writer) bind(rows *table.Rows) []rowsAdder {
+	arrays, adders := make([]arrow.Array, len(w.columns)), make([]rowsAdder, len(w.columns))
 	for i, c := range rows.Contract.Columns {
 		arrays[w.names[c.Name]] = rows.Columns[i]
 	}
 	for i, c := range w.columns {
-		adders[i] = c.bind(arrays[i])
+		adders[i] = c.bindRows(arrays[i])
 	}
 	return adders
 }
@@ -86,8 +84,13 @@ func (w *Writer) bind(rows *table.Rows) []adder {
 func (w *Writer) addOrigin(b *sdk.Batch, rows *table.Rows, from, to int) {
 	l := w.file.Columns[len(w.file.Columns)-len(origin):]
 	s := b.Frame.Stream(b.Frame.StreamIndex(rows.FrameRow(from)))
-	for i := from; i < to; i++ {
-		rawfile.AddOrigin(l, b.Frame, b.IDs, &s, rows.FrameRow(i))
+	for from < to {
+		first, n := rows.FrameRow(from), 1
+		for from+n < to && rows.FrameRow(from+n) == first+n {
+			n++
+		}
+		rawfile.AddOrigin(l, b.Frame, b.IDs, &s, first, first+n)
+		from += n
 	}
 }
 
