@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/twg-io/twg/plugins/postgres/copyvalue"
-	"github.com/twg-io/twg/sdk/table"
 )
 
 var be = binary.BigEndian
@@ -41,13 +40,6 @@ func (r record) id() [16]byte     { return r.Batch.ID(r.at) }
 func (r record) position() int64  { return r.Batch.Frame.Position(r.at) }
 func (r record) timestamp() int64 { return r.Batch.Frame.TimestampMS(r.at) }
 
-// segment is what the rows of one contract in a piece have in common.
-type segment struct {
-	piece  *Piece
-	target *target
-	values *table.Rows
-}
-
 // row refers to a clean row. A record that changes a key has two.
 type row struct {
 	*segment
@@ -59,15 +51,13 @@ func (r row) deletes() bool  { return r.values.Deletes(r.i) }
 func (r row) partial() bool  { return r.values.Partial(r.i) }
 
 // appendTo appends the fields that target.inputs names, each with its length.
-func (r row) appendTo(dst []byte) ([]byte, error) {
-	dst, err := r.appendFields(dst, r.target.fields)
-	if err != nil {
-		return dst, err
+func (r row) appendTo(dst []byte) (_ []byte, err error) {
+	for i := range r.columns {
+		if dst, err = r.columns[i].Field(dst, r.i); err != nil {
+			return dst, &misfitError{r.target.fields[i].column, err}
+		}
 	}
-	rec := r.record()
-	for _, f := range r.target.origins {
-		dst = rec.appendOrigin(dst, f.source)
-	}
+	dst = r.appendOrigins(dst)
 	if r.target.upsert {
 		dst = r.appendUnchanged(r.appendDeletes(dst))
 	}
@@ -81,6 +71,18 @@ func (r row) appendFields(dst []byte, fields []field) (_ []byte, err error) {
 		}
 	}
 	return dst, nil
+}
+
+func (r row) appendOrigins(dst []byte) []byte {
+	rec, stream := r.record(), r.stream
+	for i := range r.target.origins {
+		if which := r.target.origins[i].source; !namesStream(which) {
+			dst = rec.appendOrigin(dst, which)
+		} else if stream != nil {
+			dst, stream = append(dst, stream...), nil
+		}
+	}
+	return dst
 }
 
 func (r record) appendOrigin(dst []byte, which int) []byte {

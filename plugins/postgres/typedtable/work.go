@@ -53,7 +53,7 @@ func (w *Writer) gatherRows(ctx context.Context, k *work, p *Piece) error {
 			if err != nil {
 				return err
 			}
-			k.add(&segment{p, t, values}, from, to)
+			k.add(newSegment(p, t, values, from, to), from, to)
 		}
 	}
 	if len(p.Tables) > 1 {

@@ -1,0 +1,31 @@
+package typedtable
+
+import (
+	"github.com/twg-io/twg/plugins/postgres/copyvalue"
+	"github.com/twg-io/twg/sdk/table"
+)
+
+// segment is what the rows of one contract in a piece have in common.
+type segment struct {
+	piece  *Piece
+	target *target
+	values *table.Rows
+	// columns are those of target.fields. stream is the origin's fields that name it.
+	columns []copyvalue.Column
+	stream  []byte
+}
+
+func newSegment(p *Piece, t *target, values *table.Rows, from, to int) *segment {
+	s := &segment{piece: p, target: t, values: values, columns: make([]copyvalue.Column, len(t.fields))}
+	for i, f := range t.fields {
+		s.columns[i] = f.encode.Bind(f.typ, values.Columns[f.source], from, to)
+	}
+	for _, f := range t.origins {
+		if namesStream(f.source) {
+			s.stream = record{Piece: p}.appendOrigin(s.stream, f.source)
+		}
+	}
+	return s
+}
+
+func namesStream(origin int) bool { return originCluster <= origin && origin <= originPartition }
