@@ -63,6 +63,7 @@ func newBuilder(c *Contract, mode Mode, r *reader) *builder {
 	for _, f := range c.fields {
 		b.addCell(f)
 	}
+	b.root.noteNested()
 	if len(c.table.Columns) > len(c.fields) {
 		b.other = b.addBuffer(sdk.TypeJSON)
 	}

@@ -3,6 +3,7 @@ package contract
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -23,7 +24,8 @@ func TestEveryRecordHasOneOutcomeWhateverItsNeighbours(t *testing.T) {
 		anyRow: kindsOfEvent(),
 		`\{"op":"[cudt]","before":` + anyRow + `,"after":` + anyRow + `\}`: setOf(s),
 	} {
-		batches := rapid.SliceOfN(rapid.StringMatching(`([1x] => )?(`+pattern+`|tombstone|.{0,3})`), 1, 30)
+		record := rapid.StringMatching(`([1x] => )?(` + pattern + `|tombstone|.{0,3})`)
+		batches := rapid.OneOf(rapid.SliceOfN(record, 1, 30), habitual(record))
 		reused := []*Converter{set.NewConverter(Append), set.NewConverter(Upsert)}
 		rapid.Check(t, func(t *rapid.T) {
 			mode, records := rapid.IntRange(0, 1).Draw(t, "mode"), batches.Draw(t, "records")
@@ -41,6 +43,24 @@ func TestEveryRecordHasOneOutcomeWhateverItsNeighbours(t *testing.T) {
 			}
 		})
 	}
+}
+
+var scalars = regexp.MustCompile(`:(\d|null|"[uxy]+")`)
+
+// habitual batches have runs of records that differ only in their scalars, which are
+// decoded by their shape, with others among them.
+func habitual(record *rapid.Generator[string]) *rapid.Generator[[]string] {
+	scalar := rapid.SampledFrom([]string{":0", ":1", ":2", ":null", `:"u"`, `:"x"`})
+	return rapid.Custom(func(t *rapid.T) (batch []string) {
+		for _, usual := range rapid.SliceOfN(record, 1, 3).Draw(t, "usual") {
+			for range 20 {
+				if batch = append(batch, scalars.ReplaceAllStringFunc(usual, func(string) string { return scalar.Draw(t, "scalar") })); rapid.IntRange(0, 7).Draw(t, "odd") == 5 {
+					batch = append(batch, record.Draw(t, "other"))
+				}
+			}
+		}
+		return batch
+	})
 }
 
 func outcomeOf(text string) Outcome {

@@ -157,6 +157,14 @@ func TestWhen(t *testing.T) {
 	expect(t, unrouted, Append, `{} -> !topic "events" has no contract`)
 }
 
+// Contracts share a reader, so it can learn a shape from records that one of them never sees.
+func TestFieldsMoveWhileAnotherContractGetsTheRecords(t *testing.T) {
+	expect(t, kindsOfEvent(), Append, strings.Repeat(`
+		{"kind":"a","b":1,"id":2} -> a: 2 null {"kind":"a","b":1}`, 10)+strings.Repeat(`
+		{"id":"x","b":3,"kind":"b"} -> b: "x"`, 30)+`
+		{"id":4,"b":5,"kind":"a"} -> a: 4 null {"b":5,"kind":"a"}`)
+}
+
 func TestCSV(t *testing.T) {
 	s := plain("id int32", "name string?", "ok bool; default false", "tags list(int32)?")
 	s.Format, s.DropOther = spec.CSV, false

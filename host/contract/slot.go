@@ -12,11 +12,17 @@ import (
 type slot struct {
 	name  string
 	value value.Value
+	// place is that of the value which the children point into, and unplaced says that
+	// some member of it has none.
+	place    value.Place
+	unplaced bool
 	// after is the sibling that came next in the last record, and first the child
 	// that came first. Most records repeat that order, which saves the map.
 	after, first *slot
 	children     []*slot
 	byName       map[string]*slot
+	// nested are the children whose values have to be looked into.
+	nested []*slot
 	// each stands for all elements of a list of structs.
 	each *slot
 	// used says that a column takes the value, and whole that it keeps all of it.
@@ -60,26 +66,37 @@ func (s *slot) use(t sdk.Type) {
 // may have no column.
 func (s *slot) fill(v value.Value) (more bool) {
 	s.value = v
-	nested := false
+	if place := v.Place(); place != s.place || place == (value.Place{}) {
+		s.place, s.unplaced = place, s.fillChildren(v)
+	}
+	return (len(s.nested) > 0 && s.fillBelow() || s.unplaced) && !s.whole
+}
+
+func (s *slot) fillChildren(v value.Value) (more bool) {
 	for _, c := range s.children {
-		c.value, nested = nil, nested || !c.leaf()
+		c.value = nil
 	}
 	switch v.Kind() {
 	case value.Object:
-		more = s.fillFields(v)
+		return s.fillFields(v)
 	case value.List:
-		more = s.fillElements(v)
-	default:
-		more = v.Kind() > value.Null
+		return s.fillElements(v)
 	}
-	return (nested && s.fillBelow() || more) && !s.whole
+	return v.Kind() > value.Null
 }
 
-func (s *slot) leaf() bool { return s.whole && s.children == nil }
+// noteNested completes the tree, once all columns have their slots.
+func (s *slot) noteNested() {
+	for _, c := range s.children {
+		if c.noteNested(); !c.whole || c.children != nil {
+			s.nested = append(s.nested, c)
+		}
+	}
+}
 
 func (s *slot) fillBelow() (more bool) {
-	for _, c := range s.children {
-		more = !c.leaf() && c.fill(c.value) || more
+	for _, c := range s.nested {
+		more = c.fill(c.value) || more
 	}
 	return more
 }

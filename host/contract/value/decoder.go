@@ -33,7 +33,7 @@ var (
 // JSONDecoder is the Decoder of JSON.
 type JSONDecoder struct{}
 
-func (JSONDecoder) Value(t *Tree, b []byte) error { return t.JSON(b) }
+func (JSONDecoder) Value(t *Tree, b []byte) error { return t.record(b) }
 
 func (JSONDecoder) Key(t *Tree, b []byte) error {
 	t.PlainKey(b)

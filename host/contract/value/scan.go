@@ -105,6 +105,12 @@ func (sc *scanner) otherValue(n *node, s string, i int, first byte) int {
 		return sc.container(s, i, Object, '}')
 	case '[':
 		return sc.container(s, i, List, ']')
+	}
+	return scanLiteral(n, s, i, first)
+}
+
+func scanLiteral(n *node, s string, i int, first byte) int {
+	switch first {
 	case 't':
 		n.kind, n.n = Bool, 1
 		return literal(s, i, "true")

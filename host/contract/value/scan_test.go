@@ -46,13 +46,13 @@ func referenceTokens(b []byte) (tokens []string) {
 	return tokens
 }
 
-// tree is shared, so that it guesses names from other inputs.
+// tree is shared, so that it guesses names and shapes from other inputs.
 var tree Tree
 
 func agree(t *testing.T, b []byte) (accepted bool) {
 	tree.Reset()
 	var got []string
-	err := tree.JSON(b)
+	err := JSONDecoder{}.Value(&tree, b)
 	if err == nil {
 		got = tokensOf(nil, tree.Root())
 	}

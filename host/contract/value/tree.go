@@ -21,8 +21,9 @@ type Tree struct {
 	// last is where the value that was finished last begins.
 	last int
 	err  error
-	// guesses outlast a Reset.
+	// These outlast a Reset.
 	guesses []guess
+	habit   habit
 }
 
 // A tree keeps this much for the next record; one huge record must not pin its memory.

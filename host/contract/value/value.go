@@ -42,7 +42,7 @@ type node struct {
 	// n is a bool, a number's digits, a float's bits, days, seconds, or the count of
 	// nodes in a list or object, itself included.
 	n int64
-	// aux is a number's scale, a float's size, or nanoseconds.
+	// aux is a number's scale, a float's size, nanoseconds, or what names a shape.
 	aux  int32
 	kind Kind
 	// small says that n and aux hold the number.
@@ -113,6 +113,22 @@ func (v Value) Local() bool { return v[0].local }
 // Untyped reports that v comes from where everything is text, such as a field of CSV
 // or a header, so that it may spell a bool or JSON.
 func (v Value) Untyped() bool { return len(v) > 0 && v[0].untyped }
+
+// Place stands for where a list or object lies and for all names and nesting in it. The
+// zero Place says nothing.
+type Place struct {
+	first *node
+	shape int32
+}
+
+// Place is equal for two values of a tree only if the members that were taken from the
+// earlier one are, as they stand, those of the later one.
+func (v Value) Place() Place {
+	if v.Kind() < List || v[0].aux == 0 {
+		return Place{}
+	}
+	return Place{&v[0], v[0].aux}
+}
 
 // Members yields the elements of a List or the fields of an Object.
 func (v Value) Members() iter.Seq[Value] {
