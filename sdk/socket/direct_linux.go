@@ -6,11 +6,7 @@ import (
 	"net"
 	"os"
 	"syscall"
-	"unsafe"
 )
-
-// maxCall bounds a call's bytes, since the collector has to wait for its end.
-const maxCall = 1 << 20
 
 // directConn leaves waiting, deadlines and closing to package net.
 type directConn struct {
@@ -70,19 +66,6 @@ func (c *directConn) Write(p []byte) (n int, err error) {
 		return errno != syscall.EAGAIN
 	})
 	return n, c.failure("write", err, errno)
-}
-
-// call reads into or writes from p, which is not empty.
-func call(trap, fd uintptr, p []byte) (int, syscall.Errno) {
-	for {
-		switch n, _, errno := syscall.RawSyscall(trap, fd, uintptr(unsafe.Pointer(&p[0])), uintptr(min(len(p), maxCall))); errno {
-		case 0:
-			return int(n), 0
-		case syscall.EINTR:
-		default:
-			return 0, errno
-		}
-	}
 }
 
 // failure is the error that package net would return.

@@ -3,7 +3,8 @@
 // Package net announces each system call to the Go scheduler, in case it blocks. In a
 // process that was idle this wakes the runtime's monitor thread, which then polls every
 // 20 µs and hands the caller's work to other threads. A stage of a pipeline is idle
-// hundreds of times a second, and its sockets never block, so that is all waste.
+// hundreds of times a second, and its sockets never block, so this package announces
+// only one call in 50 ms. Work that began since then is preempted that much later.
 package socket
 
 import (
@@ -25,6 +26,7 @@ func Dialing(dial DialFunc) DialFunc {
 	}
 }
 
-// Direct returns a net.Conn that behaves as conn does, but calls the kernel directly. It
-// returns conn itself unless that is a TCP or Unix stream socket on Linux, so put it below TLS.
+// Direct returns a connection that calls the kernel directly. It has only the methods of
+// net.Conn, so set socket options first. Direct returns conn itself unless that is a TCP
+// or Unix stream socket on Linux, so put it below TLS.
 func Direct(conn net.Conn) net.Conn { return direct(conn) }
