@@ -37,7 +37,7 @@ func columnTypes() (out []Type) {
 func TestABoundColumnAgreesWithItsEncoder(t *testing.T) {
 	copied := 0
 	for _, s := range samples {
-		whole, _, err := array.FromJSON(memory.DefaultAllocator, table.ArrowType(s.typ), strings.NewReader(s.json), array.WithUseNumber())
+		whole, _, err := array.FromJSON(memory.DefaultAllocator, table.ArrowType(s.typ), strings.NewReader(s.json))
 		if err != nil {
 			t.Fatal(err)
 		}

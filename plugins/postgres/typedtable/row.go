@@ -51,15 +51,26 @@ func (r row) deletes() bool  { return r.values.Deletes(r.i) }
 func (r row) partial() bool  { return r.values.Partial(r.i) }
 
 // appendTo appends the fields that target.inputs names, each with its length.
-func (r row) appendTo(dst []byte) (_ []byte, err error) {
-	for i := range r.columns {
-		if dst, err = r.columns[i].Field(dst, r.i); err != nil {
-			return dst, &misfitError{r.target.fields[i].column, err}
-		}
+func (r row) appendTo(dst []byte) ([]byte, error) {
+	dst, err := r.appendValues(dst)
+	if err != nil {
+		return dst, err
 	}
 	dst = r.appendOrigins(dst)
 	if r.target.upsert {
 		dst = r.appendUnchanged(r.appendDeletes(dst))
+	}
+	return dst, nil
+}
+
+func (r row) appendValues(dst []byte) (_ []byte, err error) {
+	if r.columns == nil {
+		return r.appendFields(dst, r.target.fields)
+	}
+	for i := range r.columns {
+		if dst, err = r.columns[i].Field(dst, r.i); err != nil {
+			return dst, &misfitError{r.target.fields[i].column, err}
+		}
 	}
 	return dst, nil
 }
