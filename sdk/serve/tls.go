@@ -85,7 +85,7 @@ func announce(certificate []byte) error {
 // relay runs as long as the process has a use for the pipe.
 func relay(to io.Writer, from *bufio.Reader, certificate []byte) {
 	line, _ := from.ReadString('\n')
-	line = strings.Replace(line, "|grpc|\n", "|grpc|"+base64.RawStdEncoding.EncodeToString(certificate)+"\n", 1)
+	line = strings.Replace(line, "|grpc|", "|grpc|"+base64.RawStdEncoding.EncodeToString(certificate), 1)
 	io.WriteString(to, line)
 	_, _ = from.WriteTo(to) // a host that does not read is noticed elsewhere
 }
