@@ -20,9 +20,11 @@ const anyRow = `\{("kind":"a",|"b":1,)?("l":\[(\{"s":("x"|"yy"|1|"u")\},|null,){
 func TestEveryRecordHasOneOutcomeWhateverItsNeighbours(t *testing.T) {
 	s := changes("id int32", "l list(struct(s string))?", "z string?")
 	s.Filter, s.Placeholder, s.DropOther = "id != 0", "u", false
+	const change = `\{"op":"[cudt]","before":` + anyRow + `,"after":` + anyRow + `\}`
 	for pattern, set := range map[string]*Set{
 		anyRow: kindsOfEvent(),
-		`\{"op":"[cudt]","before":` + anyRow + `,"after":` + anyRow + `\}`: setOf(s),
+		change: setOf(s),
+		`\{"schema":(null|\{\}),"payload":` + change + `\}`: setOf(s),
 	} {
 		record := rapid.StringMatching(`([1x] => )?(` + pattern + `|tombstone|.{0,3})`)
 		batches := rapid.OneOf(rapid.SliceOfN(record, 1, 30), habitual(record))

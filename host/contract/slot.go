@@ -12,10 +12,10 @@ import (
 type slot struct {
 	name  string
 	value value.Value
-	// place is that of the value which the children point into, and unplaced says that
-	// some member of it has none.
-	place    value.Place
-	unplaced bool
+	// place is that of the value which the children point into, and surplus says that
+	// some member of that value has no slot.
+	place   value.Place
+	surplus bool
 	// after is the sibling that came next in the last record, and first the child
 	// that came first. Most records repeat that order, which saves the map.
 	after, first *slot
@@ -67,9 +67,9 @@ func (s *slot) use(t sdk.Type) {
 func (s *slot) fill(v value.Value) (more bool) {
 	s.value = v
 	if place := v.Place(); place != s.place || place == (value.Place{}) {
-		s.place, s.unplaced = place, s.fillChildren(v)
+		s.place, s.surplus = place, s.fillChildren(v)
 	}
-	return (len(s.nested) > 0 && s.fillBelow() || s.unplaced) && !s.whole
+	return (len(s.nested) > 0 && s.fillBelow() || s.surplus) && !s.whole
 }
 
 func (s *slot) fillChildren(v value.Value) (more bool) {

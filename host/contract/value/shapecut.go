@@ -25,8 +25,8 @@ func shapeOf(b []byte, serial *int32) *shape {
 func (sh *shape) cut(b []byte) {
 	var open []int
 	s, from, node := view(b), 0, 0
-	for i, end := 0, 0; i < len(s); i = end {
-		end = tokenEnd(b, i)
+	for i := 0; i < len(s); {
+		end := tokenEnd(b, i)
 		switch c := s[i]; {
 		case c == '{' || c == '[':
 			sh.add(s[from:i], node, opens)
@@ -38,6 +38,7 @@ func (sh *shape) cut(b []byte) {
 			sh.add(s[from:i], node, readsScalar)
 			from, node = end, node+1
 		}
+		i = end
 	}
 	sh.tail = s[from:]
 }

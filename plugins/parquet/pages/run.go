@@ -48,7 +48,7 @@ func (c *Column) Repeat(n int, text string) {
 	})
 }
 
-// Nulls adds n rows without a value, to a column that is in no group either.
+// Nulls adds n rows without a value, to a column that is in no struct either.
 func (c *Column) Nulls(n int) {
 	for n > 0 {
 		k := c.admit(n, 0)
