@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/hex"
@@ -9,6 +10,8 @@ import (
 	"hash/crc32"
 	"net/url"
 	"strings"
+
+	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/twg-io/twg/plugins/zerobus/delta"
 	"github.com/twg-io/twg/plugins/zerobus/encode"
@@ -75,15 +78,41 @@ func (d *deltaTable) yardstickArgs(task) []string {
 // read sums the records as they travelled.
 func (d *deltaTable) read(_ context.Context, t task) (o output, _ error) {
 	seen, count, sum := newSeen(t.topics, t.options.Records), int64(0), uint64(0)
-	_, err := zerobustest.ReadLog(t.dir, deltaName, 0, func(e zerobustest.Entry) error {
-		rows, err := e.Rows()
-		for i := 0; err == nil && i < len(rows); i++ {
-			r := rows[i].Raw()
+	_, err := zerobustest.ReadLog(t.dir, deltaName, 0, func(e zerobustest.Entry) (err error) {
+		for i := 0; err == nil && i < len(e.Records); i++ {
 			count, sum = count+1, sum+uint64(crc32.ChecksumIEEE(e.Records[i]))
-			err = o.add(&outputRow{ID: r.ID, Topic: r.Topic, Partition: r.Partition, Position: r.Position}, seen)
+			var row outputRow
+			if err = row.readProto(e.Records[i]); err == nil {
+				err = o.add(&row, seen)
+			}
 		}
 		return err
 	})
 	o.content = fmt.Sprint(sum)
 	return o, cmp.Or(err, checkCount("table holds", count, t.topics, t.options.Records))
+}
+
+// readProto skips the other columns. Decoding them all takes several times as long as
+// a run, and the machine's speed would change between the two of a pair.
+func (r *outputRow) readProto(record []byte) (err error) {
+	const id, topic, partition, position = 1, 3, 5, 6
+	for len(record) > 0 && err == nil {
+		field, _, size := protowire.ConsumeField(record)
+		if size < 0 {
+			return fmt.Errorf("wrong result: a record is no message: %w", protowire.ParseError(size))
+		}
+		number, n := protowire.ConsumeVarint(record[1:size])
+		switch text := record[1+max(n, 0) : size]; field {
+		case id:
+			_, err = hex.AppendDecode(r.ID[:0], bytes.ReplaceAll(text, []byte("-"), nil))
+		case topic:
+			r.Topic = string(text)
+		case partition:
+			r.Partition = int32(number)
+		case position:
+			r.Position = int64(number)
+		}
+		record = record[size:]
+	}
+	return err
 }

@@ -20,7 +20,8 @@ type harness struct {
 	stdin    io.Closer
 	address  string
 	runs     int
-	files    int // pipeline files of raw-first
+	files    int  // pipeline files of raw-first
+	stalled  bool // the Zerobus server was, which takes long and is done once
 }
 
 func newHarness(ctx context.Context, o options) (*harness, error) {

@@ -34,6 +34,10 @@ func (h *harness) zerobusPair(ctx context.Context, c benchCase, swap bool) (samp
 	if out[0] != out[1] {
 		return nil, errors.New("wrong result: twg and the bare loop have sent different bytes")
 	}
+	if h.stalled {
+		return s, nil
+	}
+	h.stalled = true
 	return s, h.deafRun(ctx, c, fake, s)
 }
 
