@@ -123,13 +123,15 @@ func (r *release) leave(w *world, file string) status {
 	caughtUp(shedding)
 	h := w.start(r.bin, recovery, "run", file)
 	h.Eventually("two records are set aside", func() bool { return w.status(r.bin, file).lane("lake").SetAside == 2 })
+	h.KillAll() // or it might close the next hole before anybody looks
 	w.produce(3000)
 	caughtUp(shedding)
 	w.produce(200)
 	caughtUp(roomy)
+	h = w.start(r.bin, recovery, "run", file)
 	h.Eventually("a window in the middle of which a host can be killed", func() bool {
 		signal(h, "fragile", syscall.SIGSTOP)
-		if w.status(r.bin, file).windows("lake", "claimed") > 0 {
+		if s := w.status(r.bin, file); s.windows("lake", "claimed") > 0 && s.windows("lake", "open") > 0 {
 			return true
 		}
 		signal(h, "fragile", syscall.SIGCONT)
