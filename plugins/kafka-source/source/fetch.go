@@ -130,12 +130,9 @@ func (r *reader) fetchRequest(runs []*run, bytes int64) *kmsg.FetchRequest {
 	req.MinBytes = 1
 	req.MaxBytes = int32(bytes)
 	req.IsolationLevel = 1 // read_committed
-	topics := make(map[string]int)
-	for _, x := range runs {
-		i, ok := topics[x.stream.Topic]
-		if !ok {
-			i = len(req.Topics)
-			topics[x.stream.Topic] = i
+	for i, x := range runs {
+		// A topic is named again rather than the order changed, as Java's client does.
+		if i == 0 || x.stream.Topic != runs[i-1].stream.Topic {
 			t := kmsg.NewFetchRequestTopic()
 			t.Topic, t.TopicID = x.stream.Topic, x.topicID
 			req.Topics = append(req.Topics, t)
@@ -149,7 +146,8 @@ func (r *reader) fetchRequest(runs []*run, bytes int64) *kmsg.FetchRequest {
 		p.FetchOffset = x.next
 		p.LastFetchedEpoch = x.epochs.last()
 		p.PartitionMaxBytes = int32(min(bytes, int64(r.set.PartitionMaxBytes)))
-		req.Topics[i].Partitions = append(req.Topics[i].Partitions, p)
+		t := &req.Topics[len(req.Topics)-1]
+		t.Partitions = append(t.Partitions, p)
 	}
 	return req
 }

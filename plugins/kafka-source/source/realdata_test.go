@@ -266,3 +266,8 @@ func TestRealRetention(t *testing.T) {
 	h = newHost(t).open(b.settings(group, topic))
 	wantGap(t, h, 20, 40)
 }
+
+func TestRealBacklogsShrinkEvenly(t *testing.T) {
+	t.Parallel()
+	backlogs["two topics"].check(t, realBroker(t))
+}

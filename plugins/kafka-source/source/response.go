@@ -41,6 +41,7 @@ func (r *reader) readResponse(ctx context.Context, resp *kmsg.FetchResponse, run
 		}
 	}
 	c.bytes = int64(total)
+	r.table.served(c.parts)
 	return c
 }
 

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -28,15 +29,27 @@ func (t *table) take(led func(*run) bool) (runs []*run, wait time.Duration) {
 		r.busy = true
 		runs = append(runs, r)
 	}
-	// A broker fills a response in the order that it is asked in: whoever was
-	// served longest ago comes first.
-	slices.SortFunc(runs, func(a, b *run) int {
-		if c := a.retryAt.Compare(b.retryAt); c != 0 {
-			return c
-		}
-		return int(a.id) - int(b.id)
-	})
+	slices.SortFunc(runs, byTurn)
 	return runs, wait
+}
+
+// byTurn is the order to ask in, which is the order in which a broker fills its
+// response. Whoever was served longest ago comes first, and of those served together,
+// who has had least of late. Otherwise the same one would always get what is left over.
+func byTurn(a, b *run) int {
+	return cmp.Or(a.retryAt.Compare(b.retryAt), cmp.Compare(a.recent, b.recent), cmp.Compare(a.id, b.id))
+}
+
+// served notes what one response has brought.
+func (t *table) served(parts []part) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	now := t.now()
+	for _, p := range parts {
+		if r := p.run; len(p.batches) > 0 {
+			r.retryAt, r.recent = now, r.recent-r.recent/16+len(p.batches)
+		}
+	}
 }
 
 // progress notes where the next fetch of a busy run begins.

@@ -67,8 +67,11 @@ type run struct {
 	route                    route
 	doubt                    recordbatch.Doubt
 	askedEpoch, checkedEpoch int32
-	// retryAt keeps the run from being fetched after an error.
+	// retryAt keeps the run from being fetched after an error. Otherwise it is when
+	// the run last moved on.
 	retryAt time.Time
+	// recent is the bytes of the last responses, the older ones counting less.
+	recent int
 	// halted: reported as a gap or ended; it is fetched no more.
 	halted bool
 	// over: nothing of the run may be delivered any more.
