@@ -1,21 +1,12 @@
 package socket
 
 import (
-	"sync/atomic"
 	"syscall"
-	"time"
 	"unsafe"
 )
 
-const (
-	// maxCall bounds a call's bytes, since the collector has to wait for its end.
-	maxCall = 1 << 20
-	// maxUnwatched is how long a goroutine may run on without being preempted.
-	maxUnwatched = 50 * time.Millisecond
-)
-
-// watched says that a timer is pending, which the monitor thread does not sleep past.
-var watched atomic.Bool
+// maxCall bounds a call's bytes, since the collector has to wait for its end.
+const maxCall = 1 << 20
 
 // call reads into or writes from p, which is not empty.
 func call(trap, fd uintptr, p []byte) (int, syscall.Errno) {
@@ -30,15 +21,11 @@ func call(trap, fd uintptr, p []byte) (int, syscall.Errno) {
 	}
 }
 
-// callOnce announces a call now and then, because it is the monitor thread that preempts
-// goroutines. Were it never woken, a long computation could hold up everything else.
 func callOnce(trap, fd uintptr, p []byte) (n uintptr, errno syscall.Errno) {
-	if watched.Load() {
+	if watched() {
 		n, _, errno = syscall.RawSyscall(trap, fd, uintptr(unsafe.Pointer(&p[0])), uintptr(len(p)))
-		return n, errno
+	} else {
+		n, _, errno = syscall.Syscall(trap, fd, uintptr(unsafe.Pointer(&p[0])), uintptr(len(p)))
 	}
-	watched.Store(true)
-	time.AfterFunc(maxUnwatched, func() { watched.Store(false) })
-	n, _, errno = syscall.Syscall(trap, fd, uintptr(unsafe.Pointer(&p[0])), uintptr(len(p)))
 	return n, errno
 }

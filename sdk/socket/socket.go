@@ -4,7 +4,7 @@
 // process that was idle this wakes the runtime's monitor thread, which then polls every
 // 20 µs and hands the caller's work to other threads. A stage of a pipeline is idle
 // hundreds of times a second, and its sockets never block, so this package announces
-// only one call in 50 ms. Work that began since then is preempted that much later.
+// only the first call after a pause. Long work is then preempted up to 50 ms later.
 package socket
 
 import (
