@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"net"
 	"os/exec"
 
 	"github.com/hashicorp/go-hclog"
@@ -35,11 +36,26 @@ func (p *Process) config(prog *program, sockets string, opt Options) *goplugin.C
 		SyncStdout:       p.tail,
 		SyncStderr:       p.tail,
 	}
-	cfg.GRPCDialOptions = append(wire.DialOptions(), grpc.WithTransportCredentials(wire.Credentials(func() *tls.Config { return cfg.TLSConfig })))
+	p.tls = wire.NewHostTLS(func() *tls.Config { return cfg.TLSConfig })
+	cfg.GRPCDialOptions = append(wire.DialOptions(), grpc.WithTransportCredentials(p.tls))
 	return cfg
 }
 
-func (p *Process) connect() (*grpc.ClientConn, error) {
+// connect starts the process and asks what it is.
+func (p *Process) connect(ctx context.Context, opt Options) (*wire.Client, error) {
+	socket, err := p.client.Start()
+	if err != nil {
+		return nil, err
+	}
+	conn, err := p.dial()
+	if err != nil {
+		return nil, err
+	}
+	bypass := func(ctx context.Context) (net.Conn, error) { return p.tls.DialBypass(ctx, socket) }
+	return wire.Dial(ctx, conn, wire.Options{PingInterval: opt.PingInterval, DialBypass: bypass})
+}
+
+func (p *Process) dial() (*grpc.ClientConn, error) {
 	proto, err := p.client.Client()
 	if err != nil {
 		return nil, err

@@ -7,7 +7,6 @@ import (
 
 	goplugin "github.com/hashicorp/go-plugin"
 
-	"github.com/twg-io/twg/internal/wire"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -84,11 +83,7 @@ func launchOnce(ctx context.Context, f File, opt Options) (*Process, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, opt.startTimeout(), fmt.Errorf("it did not answer within %v", opt.startTimeout()))
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { p.kill() })()
-	conn, err := p.connect()
-	if err == nil {
-		p.plugin, err = wire.Dial(ctx, conn, wire.Options{PingInterval: opt.PingInterval})
-	}
-	if err == nil {
+	if p.plugin, err = p.connect(ctx, opt); err == nil {
 		return p, nil
 	}
 	killed := context.Cause(ctx) == nil && p.killedExternally(err)

@@ -16,6 +16,7 @@ type Process struct {
 	file       File
 	child      atomic.Pointer[child] // nil before go-plugin has begun to start it
 	client     *goplugin.Client
+	tls        *wire.HostTLS
 	plugin     *wire.Client
 	tail       *tail
 	waits      waits

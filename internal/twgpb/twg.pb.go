@@ -3045,9 +3045,12 @@ func (*SourceEvent_Pong) isSourceEvent_Msg() {}
 func (*SourceEvent_Started) isSourceEvent_Msg() {}
 
 type OpenSource struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Limits        *Limits                `protobuf:"bytes,1,opt,name=limits,proto3" json:"limits,omitempty"`
-	Pipeline      string                 `protobuf:"bytes,2,opt,name=pipeline,proto3" json:"pipeline,omitempty"`
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Limits   *Limits                `protobuf:"bytes,1,opt,name=limits,proto3" json:"limits,omitempty"`
+	Pipeline string                 `protobuf:"bytes,2,opt,name=pipeline,proto3" json:"pipeline,omitempty"`
+	// The number of the connection that carries this stream's payloads; 0: they
+	// travel in the messages. With feature "bypass" only.
+	Bypass        uint64 `protobuf:"varint,3,opt,name=bypass,proto3" json:"bypass,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3094,6 +3097,13 @@ func (x *OpenSource) GetPipeline() string {
 		return x.Pipeline
 	}
 	return ""
+}
+
+func (x *OpenSource) GetBypass() uint64 {
+	if x != nil {
+		return x.Bypass
+	}
+	return 0
 }
 
 type Opened struct {
@@ -3190,6 +3200,8 @@ type SourceBatch struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Spans   []*Span                `protobuf:"bytes,1,rep,name=spans,proto3" json:"spans,omitempty"`
 	Cursors []*Cursor              `protobuf:"bytes,2,rep,name=cursors,proto3" json:"cursors,omitempty"`
+	// In a stream with a bypass: how many of its next bytes stand for field 15.
+	Bypassed uint32 `protobuf:"varint,14,opt,name=bypassed,proto3" json:"bypassed,omitempty"`
 	// Field 15, always last on the wire, so that a writer can send it, and a
 	// reader take it, without a copy.
 	Frame         []byte `protobuf:"bytes,15,opt,name=frame,proto3" json:"frame,omitempty"`
@@ -3239,6 +3251,13 @@ func (x *SourceBatch) GetCursors() []*Cursor {
 		return x.Cursors
 	}
 	return nil
+}
+
+func (x *SourceBatch) GetBypassed() uint32 {
+	if x != nil {
+		return x.Bypassed
+	}
+	return 0
 }
 
 func (x *SourceBatch) GetFrame() []byte {
@@ -4998,6 +5017,7 @@ type OpenSink struct {
 	Pipeline      string                 `protobuf:"bytes,3,opt,name=pipeline,proto3" json:"pipeline,omitempty"`
 	Owner         string                 `protobuf:"bytes,4,opt,name=owner,proto3" json:"owner,omitempty"`
 	Granularity   Granularity            `protobuf:"varint,5,opt,name=granularity,proto3,enum=twg.v1.Granularity" json:"granularity,omitempty"`
+	Bypass        uint64                 `protobuf:"varint,6,opt,name=bypass,proto3" json:"bypass,omitempty"`               // as OpenSource.bypass
 	Role          Role                   `protobuf:"varint,40,opt,name=role,proto3,enum=twg.v1.Role" json:"role,omitempty"` // with feature "roles" only
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -5068,6 +5088,13 @@ func (x *OpenSink) GetGranularity() Granularity {
 	return Granularity_GRANULARITY_UNSPECIFIED
 }
 
+func (x *OpenSink) GetBypass() uint64 {
+	if x != nil {
+		return x.Bypass
+	}
+	return 0
+}
+
 func (x *OpenSink) GetRole() Role {
 	if x != nil {
 		return x.Role
@@ -5087,7 +5114,8 @@ type SinkBatch struct {
 	Ids   []byte `protobuf:"bytes,6,opt,name=ids,proto3" json:"ids,omitempty"`
 	Shape Shape  `protobuf:"varint,7,opt,name=shape,proto3,enum=twg.v1.Shape" json:"shape,omitempty"`
 	// With shape TABLE, and only then.
-	Typed *Typed `protobuf:"bytes,8,opt,name=typed,proto3" json:"typed,omitempty"`
+	Typed    *Typed `protobuf:"bytes,8,opt,name=typed,proto3" json:"typed,omitempty"`
+	Bypassed uint32 `protobuf:"varint,14,opt,name=bypassed,proto3" json:"bypassed,omitempty"` // as SourceBatch.bypassed
 	// As SourceBatch.frame. With shape TABLE the frame is followed by one Arrow IPC
 	// stream for each of typed.tables.
 	Payload       []byte `protobuf:"bytes,15,opt,name=payload,proto3" json:"payload,omitempty"`
@@ -5179,6 +5207,13 @@ func (x *SinkBatch) GetTyped() *Typed {
 		return x.Typed
 	}
 	return nil
+}
+
+func (x *SinkBatch) GetBypassed() uint32 {
+	if x != nil {
+		return x.Bypassed
+	}
+	return 0
 }
 
 func (x *SinkBatch) GetPayload() []byte {
@@ -6062,6 +6097,7 @@ type ReplayRequest struct {
 	From          int64                  `protobuf:"varint,2,opt,name=from,proto3" json:"from,omitempty"`
 	Next          int64                  `protobuf:"varint,3,opt,name=next,proto3" json:"next,omitempty"`
 	Limits        *Limits                `protobuf:"bytes,4,opt,name=limits,proto3" json:"limits,omitempty"`
+	Bypass        uint64                 `protobuf:"varint,5,opt,name=bypass,proto3" json:"bypass,omitempty"` // as OpenSource.bypass
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6122,6 +6158,13 @@ func (x *ReplayRequest) GetLimits() *Limits {
 		return x.Limits
 	}
 	return nil
+}
+
+func (x *ReplayRequest) GetBypass() uint64 {
+	if x != nil {
+		return x.Bypass
+	}
+	return 0
 }
 
 type ReplayEvent struct {
@@ -6226,6 +6269,7 @@ type ReplayBatch struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Spans         []*Span                `protobuf:"bytes,1,rep,name=spans,proto3" json:"spans,omitempty"`
 	Ids           []byte                 `protobuf:"bytes,2,opt,name=ids,proto3" json:"ids,omitempty"`
+	Bypassed      uint32                 `protobuf:"varint,14,opt,name=bypassed,proto3" json:"bypassed,omitempty"` // as SourceBatch.bypassed
 	Frame         []byte                 `protobuf:"bytes,15,opt,name=frame,proto3" json:"frame,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6273,6 +6317,13 @@ func (x *ReplayBatch) GetIds() []byte {
 		return x.Ids
 	}
 	return nil
+}
+
+func (x *ReplayBatch) GetBypassed() uint32 {
+	if x != nil {
+		return x.Bypassed
+	}
+	return 0
 }
 
 func (x *ReplayBatch) GetFrame() []byte {
@@ -8270,18 +8321,20 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x04ping\x18\x0e \x01(\v2\f.twg.v1.PingH\x00R\x04ping\x12\"\n" +
 	"\x04pong\x18\x0f \x01(\v2\f.twg.v1.PongH\x00R\x04pong\x12+\n" +
 	"\astarted\x18\x10 \x01(\v2\x0f.twg.v1.StartedH\x00R\astartedB\x05\n" +
-	"\x03msg\"P\n" +
+	"\x03msg\"h\n" +
 	"\n" +
 	"OpenSource\x12&\n" +
 	"\x06limits\x18\x01 \x01(\v2\x0e.twg.v1.LimitsR\x06limits\x12\x1a\n" +
-	"\bpipeline\x18\x02 \x01(\tR\bpipeline\"\b\n" +
+	"\bpipeline\x18\x02 \x01(\tR\bpipeline\x12\x16\n" +
+	"\x06bypass\x18\x03 \x01(\x04R\x06bypass\"\b\n" +
 	"\x06Opened\"8\n" +
 	"\x06Credit\x12\x14\n" +
 	"\x05bytes\x18\x01 \x01(\x03R\x05bytes\x12\x18\n" +
-	"\abatches\x18\x02 \x01(\x03R\abatches\"q\n" +
+	"\abatches\x18\x02 \x01(\x03R\abatches\"\x8d\x01\n" +
 	"\vSourceBatch\x12\"\n" +
 	"\x05spans\x18\x01 \x03(\v2\f.twg.v1.SpanR\x05spans\x12(\n" +
-	"\acursors\x18\x02 \x03(\v2\x0e.twg.v1.CursorR\acursors\x12\x14\n" +
+	"\acursors\x18\x02 \x03(\v2\x0e.twg.v1.CursorR\acursors\x12\x1a\n" +
+	"\bbypassed\x18\x0e \x01(\rR\bbypassed\x12\x14\n" +
 	"\x05frame\x18\x0f \x01(\fR\x05frame\"8\n" +
 	"\bAssigned\x12,\n" +
 	"\astreams\x18\x01 \x03(\v2\x12.twg.v1.AssignmentR\astreams\"\xed\x01\n" +
@@ -8392,14 +8445,15 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x04ping\x18\x06 \x01(\v2\f.twg.v1.PingH\x00R\x04ping\x12\"\n" +
 	"\x04pong\x18\a \x01(\v2\f.twg.v1.PongH\x00R\x04pong\x12+\n" +
 	"\aflushed\x18\b \x01(\v2\x0f.twg.v1.FlushedH\x00R\aflushedB\x05\n" +
-	"\x03msg\"\xd7\x01\n" +
+	"\x03msg\"\xef\x01\n" +
 	"\bOpenSink\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x04R\asession\x12&\n" +
 	"\x06limits\x18\x02 \x01(\v2\x0e.twg.v1.LimitsR\x06limits\x12\x1a\n" +
 	"\bpipeline\x18\x03 \x01(\tR\bpipeline\x12\x14\n" +
 	"\x05owner\x18\x04 \x01(\tR\x05owner\x125\n" +
-	"\vgranularity\x18\x05 \x01(\x0e2\x13.twg.v1.GranularityR\vgranularity\x12 \n" +
-	"\x04role\x18( \x01(\x0e2\f.twg.v1.RoleR\x04role\"\xa1\x02\n" +
+	"\vgranularity\x18\x05 \x01(\x0e2\x13.twg.v1.GranularityR\vgranularity\x12\x16\n" +
+	"\x06bypass\x18\x06 \x01(\x04R\x06bypass\x12 \n" +
+	"\x04role\x18( \x01(\x0e2\f.twg.v1.RoleR\x04role\"\xbd\x02\n" +
 	"\tSinkBatch\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x04R\asession\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\"\n" +
@@ -8408,7 +8462,8 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x04rows\x18\x05 \x03(\v2\x10.twg.v1.RowRangeR\x04rows\x12\x10\n" +
 	"\x03ids\x18\x06 \x01(\fR\x03ids\x12#\n" +
 	"\x05shape\x18\a \x01(\x0e2\r.twg.v1.ShapeR\x05shape\x12#\n" +
-	"\x05typed\x18\b \x01(\v2\r.twg.v1.TypedR\x05typed\x12\x18\n" +
+	"\x05typed\x18\b \x01(\v2\r.twg.v1.TypedR\x05typed\x12\x1a\n" +
+	"\bbypassed\x18\x0e \x01(\rR\bbypassed\x12\x18\n" +
 	"\apayload\x18\x0f \x01(\fR\apayload\"\x89\x01\n" +
 	"\x05Typed\x12)\n" +
 	"\x06tables\x18\x01 \x03(\v2\x11.twg.v1.TableRowsR\x06tables\x12)\n" +
@@ -8470,20 +8525,22 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\vRejectedRow\x12\x1a\n" +
 	"\bposition\x18\x01 \x01(\x03R\bposition\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x12%\n" +
-	"\x04kind\x18\x03 \x01(\x0e2\x11.twg.v1.ErrorKindR\x04kind\"\x87\x01\n" +
+	"\x04kind\x18\x03 \x01(\x0e2\x11.twg.v1.ErrorKindR\x04kind\"\x9f\x01\n" +
 	"\rReplayRequest\x12&\n" +
 	"\x06stream\x18\x01 \x01(\v2\x0e.twg.v1.StreamR\x06stream\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\x03R\x04from\x12\x12\n" +
 	"\x04next\x18\x03 \x01(\x03R\x04next\x12&\n" +
-	"\x06limits\x18\x04 \x01(\v2\x0e.twg.v1.LimitsR\x06limits\"\x92\x01\n" +
+	"\x06limits\x18\x04 \x01(\v2\x0e.twg.v1.LimitsR\x06limits\x12\x16\n" +
+	"\x06bypass\x18\x05 \x01(\x04R\x06bypass\"\x92\x01\n" +
 	"\vReplayEvent\x12+\n" +
 	"\x05batch\x18\x01 \x01(\v2\x13.twg.v1.ReplayBatchH\x00R\x05batch\x12(\n" +
 	"\x04done\x18\x02 \x01(\v2\x12.twg.v1.ReplayDoneH\x00R\x04done\x12%\n" +
 	"\x05error\x18\x03 \x01(\v2\r.twg.v1.ErrorH\x00R\x05errorB\x05\n" +
-	"\x03msg\"Y\n" +
+	"\x03msg\"u\n" +
 	"\vReplayBatch\x12\"\n" +
 	"\x05spans\x18\x01 \x03(\v2\f.twg.v1.SpanR\x05spans\x12\x10\n" +
-	"\x03ids\x18\x02 \x01(\fR\x03ids\x12\x14\n" +
+	"\x03ids\x18\x02 \x01(\fR\x03ids\x12\x1a\n" +
+	"\bbypassed\x18\x0e \x01(\rR\bbypassed\x12\x14\n" +
 	"\x05frame\x18\x0f \x01(\fR\x05frame\".\n" +
 	"\n" +
 	"ReplayDone\x12 \n" +

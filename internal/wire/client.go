@@ -20,6 +20,8 @@ type Client struct {
 	typed atomic.Bool
 	// roles: the plugin knows the feature of that name.
 	roles atomic.Bool
+	// bypass: both sides can use the feature of that name.
+	bypass atomic.Bool
 }
 
 // Dial asks the plugin behind conn what it is.
@@ -41,11 +43,13 @@ func (c *Client) Describe() sdk.Description { return c.desc }
 // Configure gives the plugin its settings. An error means that the plugin did
 // not answer; what is wrong with the settings stands in the diagnostics.
 func (c *Client) Configure(ctx context.Context, s sdk.Settings) (sdk.Capabilities, sdk.Diagnostics, error) {
-	r, err := twgpb.NewPluginClient(c.conn).Configure(ctx, &twgpb.ConfigureRequest{Settings: s.JSON(), Features: features, Contracts: each(s.Contracts(), toContract)})
+	known := features(c.opt.DialBypass != nil)
+	r, err := twgpb.NewPluginClient(c.conn).Configure(ctx, &twgpb.ConfigureRequest{Settings: s.JSON(), Features: known, Contracts: each(s.Contracts(), toContract)})
 	if err != nil {
 		return sdk.Capabilities{}, nil, fromStatus("configure plugin "+c.desc.Name, err)
 	}
 	diags := sdk.Diagnostics(each(r.Diagnostics, fromDiagnostic))
+	c.bypass.Store(slices.Contains(agreed(r.Features, known), featureBypass))
 	c.roles.Store(slices.Contains(r.Features, featureRoles))
 	caps, err := fromOffer(r.Capabilities, c.roles.Load())
 	if err == nil && caps.DurableFlush && !slices.Contains(r.Features, featureWritten) {
@@ -79,7 +83,7 @@ func (c *Client) Source() sdk.Source { return sourceClient{plugin{c}} }
 // sdk.RecoveryStore.
 func (c *Client) Sink(caps sdk.Capabilities) sdk.Sink {
 	sink := sinkClient{plugin{c}, caps}
-	store, replay := storeClient{twgpb.NewOffsetStoreClient(c.conn)}, replayClient{twgpb.NewSinkClient(c.conn)}
+	store, replay := storeClient{twgpb.NewOffsetStoreClient(c.conn)}, replayClient{c}
 	switch {
 	case caps.KeepsWindows():
 		return struct {

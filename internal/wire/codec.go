@@ -13,20 +13,20 @@ import (
 // that the payload of a batch is neither copied on the way out nor more than
 // once on the way in. It also serves go-plugin's messages: a server has one
 // codec for all its services.
-type codec struct {
-	plain   encoding.CodecV2
-	carrier carrier
-}
+type codec struct{ plain encoding.CodecV2 }
 
 func newCodec() codec {
-	return codec{plain: encoding.GetCodecV2(grpcproto.Name), carrier: inline{}}
+	return codec{plain: encoding.GetCodecV2(grpcproto.Name)}
 }
 
 func (c codec) Name() string { return grpcproto.Name }
 
 func (c codec) Marshal(v any) (mem.BufferSlice, error) {
-	if b, ok := v.(*outgoing); ok {
-		return b.marshal(c.carrier)
+	switch b := v.(type) {
+	case *outgoing:
+		return b.marshal()
+	case announcement:
+		return b.marshal()
 	}
 	return c.plain.Marshal(v)
 }
@@ -78,5 +78,5 @@ func (c codec) split(data mem.BufferSlice, field int, inner proto.Message) ([]by
 		return nil, true, nil
 	}
 	r.skip(l.payloadFrom - l.headTo)
-	return c.carrier.take(&r, l.payloadLen), true, nil
+	return take(&r, l.payloadLen), true, nil
 }

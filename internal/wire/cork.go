@@ -9,7 +9,7 @@ import (
 
 // socketBuffer, which Linux doubles, lets the kernel take a whole frame before the other
 // side has to run. What waits in a larger one has left the cache by the time it is read.
-const socketBuffer = 512 << 10
+const socketBuffer = 1 << 20
 
 // corkingConn is a TLS connection that turns each Write into a single underlying write.
 // By itself TLS writes each 16 KiB record, and would wake the other side 64 times for a

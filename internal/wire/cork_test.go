@@ -34,8 +34,8 @@ func (c *countedConn) Write(p []byte) (int, error) {
 	return c.Conn.Write(p)
 }
 
-// corkedPair is a client's connection by corkedTLS, and what its server reads.
-func corkedPair(t *testing.T) (client net.Conn, under *countedConn, got *bytes.Buffer, ended func()) {
+// selfTrusting configures either end with the same certificate.
+func selfTrusting(t *testing.T) *tls.Config {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -52,17 +52,24 @@ func corkedPair(t *testing.T) (client net.Conn, under *countedConn, got *bytes.B
 	}
 	roots := x509.NewCertPool()
 	roots.AddCert(cert)
+	return &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: key}}, ServerName: "localhost",
+		RootCAs: roots, ClientCAs: roots, ClientAuth: tls.RequireAndVerifyClientCert}
+}
+
+// corkedPair is a host's connection, and what its server reads.
+func corkedPair(t *testing.T) (client net.Conn, under *countedConn, got *bytes.Buffer, ended func()) {
+	t.Helper()
+	config := selfTrusting(t)
 	near, far := net.Pipe()
 	got = &bytes.Buffer{}
 	var wg sync.WaitGroup
 	wg.Go(func() {
-		s := tls.Server(far, &tls.Config{NextProtos: []string{"h2"}, Certificates: []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: key}}})
+		s := tls.Server(far, &tls.Config{NextProtos: []string{"h2"}, Certificates: config.Certificates})
 		_, _ = io.Copy(got, s)
 		_ = far.Close()
 	})
 	under = &countedConn{Conn: near}
-	config := &tls.Config{RootCAs: roots, ServerName: "localhost"}
-	client, info, err := Credentials(func() *tls.Config { return config }).ClientHandshake(t.Context(), "ignored", under)
+	client, info, err := NewHostTLS(func() *tls.Config { return config }).ClientHandshake(t.Context(), "ignored", under)
 	if err != nil || info == nil {
 		t.Fatal(err)
 	}

@@ -11,10 +11,18 @@ const featureTable = "table"
 // featureRoles: a session's role, Held, and the capabilities windows and answer_time.
 const featureRoles = "roles"
 
-// features are what this build can do beyond version 1's base.
-var features = []string{featureWritten, featureTable, featureRoles}
+// featureBypass: a stream's payloads may travel on a connection of their own.
+const featureBypass = "bypass"
+
+// features are what this side can do beyond version 1's base.
+func features(bypass bool) []string {
+	if bypass {
+		return append(features(false), featureBypass)
+	}
+	return []string{featureWritten, featureTable, featureRoles}
+}
 
 // agreed is the part of what the other side named that this side knows.
-func agreed(named []string) []string {
-	return slices.DeleteFunc(slices.Clone(named), func(f string) bool { return !slices.Contains(features, f) })
+func agreed(named, known []string) []string {
+	return slices.DeleteFunc(slices.Clone(named), func(f string) bool { return !slices.Contains(known, f) })
 }

@@ -2,7 +2,9 @@ package wire
 
 import (
 	"context"
+	"flag"
 	"net"
+	"os"
 	"sync"
 	"testing"
 	"time"
@@ -40,11 +42,34 @@ func clientOf(t *testing.T, p sdk.Plugin) *Client {
 	t.Helper()
 	s := NewServer(p, Options{})
 	t.Cleanup(s.Wait) // after the server has been stopped
-	conn := serveFor(t, s.Register)
-	c, err := Dial(t.Context(), conn, Options{})
+	return dialServer(t, s, serveFor(t, s.Register))
+}
+
+// bypassing says how the payloads of dialServer's clients travel.
+var bypassing bool
+
+// TestMain runs every test with payloads in the messages, and again with a bypass.
+func TestMain(m *testing.M) {
+	if code := m.Run(); code != 0 || flag.Lookup("test.fuzz").Value.String() != "" {
+		os.Exit(code)
+	}
+	bypassing = true
+	os.Exit(m.Run())
+}
+
+// dialServer makes bypasses that have no buffer, so that a side that does not read shows.
+func dialServer(t *testing.T, s *Server, conn *grpc.ClientConn) *Client {
+	t.Helper()
+	s.offersBypass = bypassing
+	c, err := Dial(t.Context(), conn, Options{DialBypass: func(context.Context) (net.Conn, error) {
+		near, far := net.Pipe()
+		go s.AcceptBypass(far)
+		return near, nil
+	}})
 	if err != nil {
 		t.Fatal(err)
 	}
+	c.bypass.Store(bypassing) // most tests do without Configure
 	return c
 }
 

@@ -29,11 +29,7 @@ func inBubble(t *testing.T, plug func() sdk.Plugin, f func(*testing.T, *Client))
 		if err != nil {
 			t.Fatal(err)
 		}
-		c, err := Dial(t.Context(), conn, Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		f(t, c)
+		f(t, dialServer(t, s, conn))
 		conn.Close()
 		g.Stop()
 		s.Wait()

@@ -12,11 +12,12 @@ import (
 )
 
 // The fields of the outer messages that hold a batch, and of a batch that
-// hold the payload.
+// stand for the payload.
 const (
 	fieldSourceBatch = 2
 	fieldSinkBatch   = 2
 	fieldReplayBatch = 1
+	fieldBypassed    = 14
 	fieldPayload     = 15
 )
 
@@ -57,33 +58,41 @@ func (o *outgoing) length() (n int) {
 	return n
 }
 
-// size is that of the whole message.
-func (o *outgoing) size() (inner, total int) {
-	inner = proto.Size(o.inner)
-	total = inner
-	if o.length() > 0 {
-		total += protowire.SizeTag(fieldPayload) + protowire.SizeBytes(o.length())
-	}
-	return inner, total
-}
-
-func (o *outgoing) marshal(c carrier) (mem.BufferSlice, error) {
-	inner, total := o.size()
-	if total > MaxMessageBytes-16 {
-		return nil, fmt.Errorf("send batch: %d bytes, the transport carries %d at most; lower max_record_bytes", total, MaxMessageBytes)
-	}
-	// Room for the two tags and lengths, and for a payload that is copied.
-	head := pool.Get(inner + 32 + min(o.length(), smallPayload))
-	b := protowire.AppendTag((*head)[:0], protowire.Number(o.field), protowire.BytesType)
-	b = protowire.AppendVarint(b, uint64(total))
-	b, err := proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(b, o.inner)
+// marshal returns the message with its payload.
+func (o *outgoing) marshal() (mem.BufferSlice, error) {
+	head, err := o.head(fieldPayload, protowire.BytesType, o.length())
 	if err != nil {
 		return nil, err
 	}
-	if o.length() > 0 {
-		b = protowire.AppendTag(b, fieldPayload, protowire.BytesType)
-		b = protowire.AppendVarint(b, uint64(o.length()))
+	return attach(head, o.payload, o.release), nil
+}
+
+// announcement is a batch whose payload takes the bypass.
+type announcement struct{ *outgoing }
+
+func (a announcement) marshal() (mem.BufferSlice, error) {
+	head, err := a.head(fieldBypassed, protowire.VarintType, 0)
+	if err != nil {
+		return nil, err
 	}
-	*head = b
-	return c.attach(head, o.payload, o.release), nil
+	return mem.BufferSlice{mem.NewBuffer(head, pool)}, nil
+}
+
+// head encodes the message up to the payload's length, which it gives the last field.
+// So many bytes are still to follow.
+func (o *outgoing) head(last protowire.Number, kind protowire.Type, follow int) (*[]byte, error) {
+	var end []byte
+	if o.length() > 0 {
+		end = protowire.AppendVarint(protowire.AppendTag(nil, last, kind), uint64(o.length()))
+	}
+	size := proto.Size(o.inner) + len(end)
+	if total := size + o.length(); total > MaxMessageBytes-16 {
+		return nil, fmt.Errorf("send batch: %d bytes, the transport carries %d at most; lower max_record_bytes", total, MaxMessageBytes)
+	}
+	// Room for the outer tag and length, and for a payload that is copied.
+	head := pool.Get(size + 16 + min(follow, smallPayload))
+	b := protowire.AppendTag((*head)[:0], protowire.Number(o.field), protowire.BytesType)
+	b, err := proto.MarshalOptions{UseCachedSize: true}.MarshalAppend(protowire.AppendVarint(b, uint64(size+follow)), o.inner)
+	*head = append(b, end...)
+	return head, err
 }

@@ -1,7 +1,9 @@
 package wire
 
 import (
+	"cmp"
 	"context"
+	"errors"
 
 	"github.com/twg-io/twg/internal/twgpb"
 	"github.com/twg-io/twg/sdk"
@@ -18,33 +20,51 @@ func (s sinkServer) Replay(r *twgpb.ReplayRequest, stream twgpb.Sink_ReplayServe
 	if err != nil {
 		return toStatus(err)
 	}
-	read, err := rp.Replay(stream.Context(), sdk.Window{Stream: from, From: r.From, Next: r.Next}, func(b *sdk.Batch) error {
-		read := make(chan struct{}) // the batch is valid until this returns
-		if err := stream.SendMsg(outgoingReplay(toReplayBatch(b), b.Frame.Bytes(), func() { close(read) })); err != nil {
-			return err
-		}
-		select {
-		case <-read:
-			return nil
-		case <-stream.Context().Done():
-			return stream.Context().Err()
-		}
-	})
+	out, err := s.s.bypasses.claim(stream.Context(), r.Bypass)
+	if err != nil {
+		return toStatus(err)
+	}
+	read, err := rp.Replay(stream.Context(), sdk.Window{Stream: from, From: r.From, Next: r.Next}, func(b *sdk.Batch) error { return sendReplayed(stream, out, b) })
 	if err != nil {
 		return toStatus(err)
 	}
 	return stream.Send(&twgpb.ReplayEvent{Msg: &twgpb.ReplayEvent_Done{Done: &twgpb.ReplayDone{Read: each(read, toSpan)}}})
 }
 
-type replayClient struct{ pb twgpb.SinkClient }
+// sendReplayed returns once b is no longer read, because it is valid only until then.
+func sendReplayed(stream twgpb.Sink_ReplayServer, out *bypass, b *sdk.Batch) error {
+	read := make(chan struct{})
+	if err := out.send(stream.SendMsg, outgoingReplay(toReplayBatch(b), b.Frame.Bytes(), func() { close(read) })); err != nil {
+		if errors.Is(err, ErrConnection) { // the host has cancelled, which is no trouble of the sink's
+			<-stream.Context().Done()
+		}
+		return cmp.Or(stream.Context().Err(), err)
+	}
+	select {
+	case <-read:
+		return nil
+	case <-stream.Context().Done():
+		return stream.Context().Err()
+	}
+}
+
+type replayClient struct{ c *Client }
 
 func (c replayClient) Replay(ctx context.Context, w sdk.Window, f func(*sdk.Batch) error) ([]sdk.Span, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	stream, err := c.pb.Replay(ctx, &twgpb.ReplayRequest{Stream: toStream(w.Stream), From: w.From, Next: w.Next})
+	in, bypass, err := c.c.openBypass(ctx, ctx)
+	if err != nil {
+		return nil, err
+	}
+	stream, err := twgpb.NewSinkClient(c.c.conn).Replay(ctx, &twgpb.ReplayRequest{Stream: toStream(w.Stream), From: w.From, Next: w.Next, Bypass: bypass})
 	if err != nil {
 		return nil, fromStatus("replay "+w.Stream.String(), err)
 	}
+	return receiveReplay(stream, in, w, f)
+}
+
+func receiveReplay(stream twgpb.Sink_ReplayClient, in *bypass, w sdk.Window, f func(*sdk.Batch) error) ([]sdk.Span, error) {
 	for {
 		m, err := stream.Recv()
 		if err != nil {
@@ -52,6 +72,9 @@ func (c replayClient) Replay(ctx context.Context, w sdk.Window, f func(*sdk.Batc
 		}
 		switch e := m.Msg.(type) {
 		case *twgpb.ReplayEvent_Batch:
+			if err := in.fill(&e.Batch.Frame, e.Batch.Bypassed); err != nil {
+				return nil, cmp.Or(stream.Context().Err(), err)
+			}
 			if err := replayed(e.Batch, f); err != nil {
 				return nil, err
 			}

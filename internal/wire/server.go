@@ -2,6 +2,7 @@ package wire
 
 import (
 	"context"
+	"net"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -18,6 +19,9 @@ type Options struct {
 	// PingInterval is how often Ping is sent; three silent intervals end the
 	// stream. Zero: 5 s.
 	PingInterval time.Duration
+	// DialBypass is the host's: it makes a connection that reaches the plugin's
+	// Server.AcceptBypass. Nil: payloads travel in the messages.
+	DialBypass func(context.Context) (net.Conn, error)
 }
 
 // Server serves one plugin: the plugin's side of the protocol.
@@ -32,12 +36,16 @@ type Server struct {
 	// typed: the plugin is a typed sink, and the host knows the feature for that.
 	typed atomic.Bool
 
+	offersBypass bool
+	bypasses     bypasses
+
 	receivers sync.WaitGroup
 }
 
 // NewServer serves p, which is an sdk.Source or an sdk.Sink.
 func NewServer(p sdk.Plugin, opt Options) *Server {
-	return &Server{plugin: p, opt: opt, turn: make(chan struct{}, 1), stop: make(chan struct{})}
+	return &Server{plugin: p, opt: opt, turn: make(chan struct{}, 1), stop: make(chan struct{}),
+		bypasses: bypasses{waiting: map[uint64]net.Conn{}}}
 }
 
 // Register adds the services that the plugin offers.
@@ -95,21 +103,31 @@ func (s *Server) settle(ctx context.Context) (done func(), err error) {
 	}
 }
 
+// opening is the message that begins a stream.
+type opening interface {
+	comparable
+	GetBypass() uint64
+}
+
 // inTurn serves a stream whose first message was received: Open, and the
 // session before must have been settled.
-func inTurn[O any](ctx context.Context, s *Server, open *O, err error, serve func(*O) error) error {
+func inTurn[O opening](ctx context.Context, s *Server, open O, err error, serve func(O, *bypass) error) error {
 	switch {
 	case err != nil:
 		return err
-	case open == nil:
+	case open == *new(O):
 		return toStatus(violation("a stream begins with Open"))
+	}
+	payloads, err := s.bypasses.claim(ctx, open.GetBypass())
+	if err != nil {
+		return toStatus(err)
 	}
 	done, err := s.settle(ctx)
 	if err != nil {
 		return toStatus(err)
 	}
 	defer done()
-	return toStatus(serve(open))
+	return toStatus(serve(open, payloads))
 }
 
 // tend starts the goroutines that every stream has on the plugin's side. stop
@@ -148,7 +166,7 @@ func (p pluginServer) Describe(context.Context, *twgpb.DescribeRequest) (*twgpb.
 // Configure agrees to the features that both sides know.
 func (p pluginServer) Configure(_ context.Context, r *twgpb.ConfigureRequest) (*twgpb.ConfigureResponse, error) {
 	caps, diags := p.s.plugin.Configure(sdk.NewSettings(r.Settings).WithContracts(each(r.Contracts, fromContract)))
-	both := agreed(r.Features)
+	both := agreed(r.Features, features(p.s.offersBypass))
 	p.s.typed.Store(caps.Typed() && slices.Contains(both, featureTable))
 	p.s.written.Store(slices.Contains(both, featureWritten))
 	if !p.s.written.Load() {

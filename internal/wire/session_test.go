@@ -92,7 +92,11 @@ func TestWriteBlocksWithoutCreditAndFlushGetsThrough(t *testing.T) {
 	if err := w.(sdk.Flusher).Flush(t.Context(), all); err != nil {
 		t.Fatal(err)
 	}
-	if seq := receive(t, wrote, "write after a flush"); seq != all {
+	receive(t, s.writes, "batch after a flush")
+	for range sinkCreditBatches/4 - 1 { // credit comes back by the quarter
+		s.goOn <- struct{}{}
+	}
+	if seq := receive(t, wrote, "write with new credit"); seq != all {
 		t.Errorf("wrote %d", seq)
 	}
 }

@@ -18,6 +18,9 @@ func (r *sinkRun) batch(m *twgpb.SinkBatch) error {
 	case m.Shape == twgpb.Shape_SHAPE_TABLE && !r.server.s.typed.Load():
 		return violation("batch %d is typed, which was not agreed on", m.GetSeq())
 	}
+	if err := r.in.fill(&m.Payload, m.Bypassed); err != nil {
+		return err
+	}
 	b, err := fromSinkBatch(m)
 	if err != nil {
 		return err
@@ -63,10 +66,21 @@ func (r *sinkRun) writeOne(w sdk.Writer, b queued) error {
 	}
 	r.release(b.entry)
 	r.flush.wrote(seq)
-	if err := r.window.add(bytes, 1); err != nil {
+	return r.refund(bytes)
+}
+
+// refund grants a written batch's credit again, once a quarter of the whole has come
+// together: each message wakes the host.
+func (r *sinkRun) refund(bytes int64) error {
+	r.owedBytes, r.owedBatches = r.owedBytes+bytes, r.owedBatches+1
+	if r.owedBytes < sinkCreditBytes/4 && r.owedBatches < sinkCreditBatches/4 {
+		return nil
+	}
+	if err := r.window.add(r.owedBytes, r.owedBatches); err != nil {
 		return err
 	}
-	r.out.send(sinkCredit(bytes, 1)) // a failure is the receiver's to explain
+	r.out.send(sinkCredit(r.owedBytes, r.owedBatches)) // a failure is the receiver's to explain
+	r.owedBytes, r.owedBatches = 0, 0
 	return nil
 }
 

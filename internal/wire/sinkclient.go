@@ -17,19 +17,31 @@ type sinkClient struct {
 // Open begins a session on the plugin's process; ctx bounds Open only.
 func (c sinkClient) Open(ctx context.Context, ses sdk.Session) (sdk.Writer, error) {
 	s := &sinkSession{session: newSession(ctx), ses: ses, caps: c.caps, typed: c.c.typed.Load(), credit: newCredit(true), ledger: newLedger(ses.Granularity)}
-	stream, err := twgpb.NewSinkClient(c.c.conn).Run(s.ctx)
+	bypass, err := s.connect(ctx, c.c)
 	if err != nil {
-		return nil, fromStatus("open sink "+c.c.desc.Name, err)
+		s.cancel(err)
+		return nil, err
 	}
-	s.stream, s.out.msg = stream, stream.SendMsg
 	s.pulse = newPulse(c.c.opt.PingInterval, s.ledger.oldest, s.beat)
 	s.start(s.receive, ses.Fail)
-	s.out.send(&twgpb.SinkCommand{Msg: &twgpb.SinkCommand_Open{Open: &twgpb.OpenSink{Session: ses.ID, Limits: toLimits(ses.Limits),
+	s.out.send(&twgpb.SinkCommand{Msg: &twgpb.SinkCommand_Open{Open: &twgpb.OpenSink{Session: ses.ID, Limits: toLimits(ses.Limits), Bypass: bypass,
 		Pipeline: text(ses.Pipeline), Owner: text(ses.Owner), Granularity: toGranularity(ses.Granularity), Role: c.c.toRole(ses.Role)}}})
 	if err := s.awaitOpened(ctx); err != nil {
 		return nil, err
 	}
 	return s, nil
+}
+
+// connect opens the stream, and returns the number of its bypass.
+func (s *sinkSession) connect(ctx context.Context, c *Client) (bypass uint64, err error) {
+	if s.out.bypass, bypass, err = c.openBypass(ctx, s.ctx); err != nil {
+		return 0, err
+	}
+	if s.stream, err = twgpb.NewSinkClient(c.conn).Run(s.ctx); err != nil {
+		return 0, fromStatus("open sink "+c.desc.Name, err)
+	}
+	s.out.msg = s.stream.SendMsg
+	return bypass, nil
 }
 
 // sinkSession is the host's side of a sink's session.

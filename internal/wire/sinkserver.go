@@ -27,7 +27,9 @@ type sinkServer struct {
 
 func (s sinkServer) Run(stream twgpb.Sink_RunServer) error {
 	m, err := stream.Recv()
-	return inTurn(stream.Context(), s.s, m.GetOpen(), err, func(open *twgpb.OpenSink) error { return newSinkRun(s, stream, open).serve() })
+	return inTurn(stream.Context(), s.s, m.GetOpen(), err, func(open *twgpb.OpenSink, in *bypass) error {
+		return newSinkRun(s, stream, open, in).serve()
+	})
 }
 
 // sinkRun is one session on the plugin's side. The receiving goroutine always
@@ -37,12 +39,15 @@ type sinkRun struct {
 	server sinkServer
 	stream twgpb.Sink_RunServer
 	open   *twgpb.OpenSink
+	in     *bypass
 	out    sender
 	pulse  *pulse
 	ledger *ledger
 	window *credit // what the host may still send
 	queue  chan queued
 	flush  *flusher
+	// What was written and not granted again. They are the writing goroutine's.
+	owedBytes, owedBatches int64
 
 	opened  atomic.Bool
 	closed  atomic.Bool // no Report counts any more
@@ -57,8 +62,8 @@ type queued struct {
 	entry *entry
 }
 
-func newSinkRun(s sinkServer, stream twgpb.Sink_RunServer, open *twgpb.OpenSink) *sinkRun {
-	r := &sinkRun{life: newLife(stream.Context()), server: s, stream: stream, open: open,
+func newSinkRun(s sinkServer, stream twgpb.Sink_RunServer, open *twgpb.OpenSink, in *bypass) *sinkRun {
+	r := &sinkRun{life: newLife(stream.Context()), server: s, stream: stream, open: open, in: in,
 		ledger: newLedger(fromGranularity(open.Granularity)), window: newCredit(true),
 		queue: make(chan queued, sinkCreditBatches+1), flush: newFlusher(), grace: make(chan *time.Timer, 1)}
 	r.out.msg = stream.SendMsg

@@ -15,20 +15,32 @@ type sourceClient struct{ plugin }
 func (c sourceClient) Open(ctx context.Context, ev sdk.Events) (sdk.Reader, error) {
 	s := &sourceSession{session: newSession(ctx), ev: ev, credit: newCredit(false), calls: newCalls(), revoke: newRevocations(),
 		data: newInbox(dataCap), control: newInbox(controlCap)}
-	stream, err := twgpb.NewSourceClient(c.c.conn).Run(s.ctx)
+	bypass, err := s.connect(ctx, c.c)
 	if err != nil {
-		return nil, fromStatus("open source "+c.c.desc.Name, err)
+		s.cancel(err)
+		return nil, err
 	}
-	s.stream, s.out.msg = stream, stream.SendMsg
 	s.pulse = newPulse(c.c.opt.PingInterval, func() uint64 { return 0 }, s.beat)
 	s.run(func() error { return s.data.run(s.ctx) })
 	s.run(func() error { return s.control.run(s.ctx) })
 	s.start(s.receive, ev.Fail)
-	s.out.send(&twgpb.SourceCommand{Msg: &twgpb.SourceCommand_Open{Open: &twgpb.OpenSource{Limits: toLimits(ev.Limits())}}})
+	s.out.send(&twgpb.SourceCommand{Msg: &twgpb.SourceCommand_Open{Open: &twgpb.OpenSource{Limits: toLimits(ev.Limits()), Bypass: bypass}}})
 	if err := s.awaitOpened(ctx); err != nil {
 		return nil, err
 	}
 	return s, nil
+}
+
+// connect opens the stream, and returns the number of its bypass.
+func (s *sourceSession) connect(ctx context.Context, c *Client) (bypass uint64, err error) {
+	if s.in, bypass, err = c.openBypass(ctx, s.ctx); err != nil {
+		return 0, err
+	}
+	if s.stream, err = twgpb.NewSourceClient(c.conn).Run(s.ctx); err != nil {
+		return 0, fromStatus("open source "+c.desc.Name, err)
+	}
+	s.out.msg = s.stream.SendMsg
+	return bypass, nil
 }
 
 // sourceSession is the host's side of a source's stream. The receiver always
@@ -39,6 +51,7 @@ type sourceSession struct {
 	*session
 	ev     sdk.Events
 	stream twgpb.Source_RunClient
+	in     *bypass
 	credit *credit // what the source may still send
 	calls  *calls
 

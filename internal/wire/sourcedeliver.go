@@ -56,6 +56,9 @@ func (s *sourceSession) lag(m *twgpb.Lag) error {
 }
 
 func (s *sourceSession) batch(m *twgpb.SourceBatch) error {
+	if err := s.in.fill(&m.Frame, m.Bypassed); err != nil {
+		return err
+	}
 	b, err := fromSourceBatch(m)
 	if err != nil {
 		return err

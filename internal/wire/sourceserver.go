@@ -18,7 +18,9 @@ type sourceServer struct {
 
 func (s sourceServer) Run(stream twgpb.Source_RunServer) error {
 	m, err := stream.Recv()
-	return inTurn(stream.Context(), s.s, m.GetOpen(), err, func(open *twgpb.OpenSource) error { return newSourceRun(s, stream, open).serve() })
+	return inTurn(stream.Context(), s.s, m.GetOpen(), err, func(open *twgpb.OpenSource, out *bypass) error {
+		return newSourceRun(s, stream, open, out).serve()
+	})
 }
 
 // sourceRun is a source's life on the plugin's side. The receiving goroutine
@@ -42,11 +44,11 @@ type sourceRun struct {
 	stopped chan time.Duration
 }
 
-func newSourceRun(s sourceServer, stream twgpb.Source_RunServer, open *twgpb.OpenSource) *sourceRun {
+func newSourceRun(s sourceServer, stream twgpb.Source_RunServer, open *twgpb.OpenSource, out *bypass) *sourceRun {
 	r := &sourceRun{life: newLife(stream.Context()), server: s, stream: stream, limits: fromLimits(open.Limits),
 		credit: newCredit(false), revoke: newRevocations(), commits: newLane(), control: newLane(), resolves: newLane(),
 		opened: make(chan struct{}), stopped: make(chan time.Duration, 2)}
-	r.out.msg = stream.SendMsg
+	r.out.msg, r.out.bypass = stream.SendMsg, out
 	r.pulse = newPulse(s.s.opt.PingInterval, func() uint64 { return 0 }, func(ping *twgpb.Ping, pong *twgpb.Pong) error {
 		if ping != nil {
 			return r.out.send(&twgpb.SourceEvent{Msg: &twgpb.SourceEvent_Ping{Ping: ping}})

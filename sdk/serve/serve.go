@@ -59,7 +59,7 @@ func Main(p sdk.Plugin) {
 		Logger:          newPluginLogger(os.Stderr),
 		TLSProvider:     security.provide,
 		GRPCServer: func(opts []grpc.ServerOption) *grpc.Server {
-			return grpc.NewServer(append(slices.Concat(opts, security.options(), wire.ServerOptions()), grpc.StatsHandler(life))...)
+			return grpc.NewServer(append(slices.Concat(opts, security.options(server), wire.ServerOptions()), grpc.StatsHandler(life))...)
 		},
 	})
 	settle(server)

@@ -24,7 +24,7 @@ import (
 const hostCertificateKey = "PLUGIN_CLIENT_CERT"
 
 // mutualTLS is the plugin's half of go-plugin's AutoMTLS. The library can do that itself,
-// but then nothing can be put between TLS and the socket, as wire.Credentials does.
+// but then nothing can be put between TLS and the socket, as wire.Server.Credentials does.
 type mutualTLS struct {
 	config *tls.Config // nil unless the host has asked for it
 }
@@ -47,11 +47,11 @@ func (m *mutualTLS) provide() (*tls.Config, error) {
 }
 
 // options replace the credentials that go-plugin has made of the same configuration.
-func (m *mutualTLS) options() []grpc.ServerOption {
+func (m *mutualTLS) options(server *wire.Server) []grpc.ServerOption {
 	if m.config == nil {
 		return nil
 	}
-	return []grpc.ServerOption{grpc.Creds(wire.Credentials(func() *tls.Config { return m.config }))}
+	return []grpc.ServerOption{grpc.Creds(server.Credentials(m.config))}
 }
 
 // newCertificate signs itself. The host trusts it because the handshake names it.

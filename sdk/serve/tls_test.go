@@ -59,7 +59,7 @@ func TestOnlyTheHostIsServed(t *testing.T) {
 		l := must(nettest.NewLocalListener("unix"))
 		client := tls.Client(must(net.Dial("unix", l.Addr().String())), &tls.Config{ServerName: "localhost", RootCAs: plugin, Certificates: shown, NextProtos: []string{"h2"}})
 		go func() { _, _ = io.Copy(io.Discard, client) }()
-		_, _, err := wire.Credentials(func() *tls.Config { return m.config }).ServerHandshake(must(l.Accept()))
+		_, _, err := wire.NewServer(nil, wire.Options{}).Credentials(m.config).ServerHandshake(must(l.Accept()))
 		if (err == nil) != (name == "host") {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -72,7 +72,7 @@ func TestTLSIsUsedIfAndOnlyIfTheHostAsks(t *testing.T) {
 	for value, fails := range map[string]bool{"": false, "no PEM": true} {
 		t.Setenv(hostCertificateKey, value)
 		var m mutualTLS
-		if config, err := m.provide(); config != nil || m.options() != nil || (err != nil) != fails {
+		if config, err := m.provide(); config != nil || m.options(nil) != nil || (err != nil) != fails {
 			t.Errorf("%q: %v, %v", value, config, err)
 		}
 	}
