@@ -80,9 +80,9 @@ type child struct {
 // children are the live processes whose parent is one of these.
 func children(parents ...int) map[int]child {
 	found := map[int]child{}
-	stats, _ := filepath.Glob("/proc/[0-9]*/stat")
-	for _, path := range stats {
-		pid, _ := strconv.Atoi(filepath.Base(filepath.Dir(path)))
+	all, _ := filepath.Glob("/proc/[0-9]*") // a longer pattern would list each, on the cores being measured
+	for _, path := range all {
+		pid, _ := strconv.Atoi(filepath.Base(path))
 		s, err := readStat(pid)
 		if err != nil || !slices.Contains(parents, s.parent) || s.parent == 0 {
 			continue

@@ -18,11 +18,15 @@ var (
 	bentoModule = module{path: "github.com/warpstreamlabs/bento", version: "v1.14.1", main: bentoMain}
 )
 
-func telegraf(connections int) func(context.Context) (Runner, string, error) {
+// telegrafOrigin makes Telegraf keep all else that it can see of a record.
+const telegrafOrigin = `topic_tag = "topic"
+  msg_headers_as_tags = ["traceparent"]`
+
+func telegraf(connections int, moreInput string) func(context.Context) (Runner, string, error) {
 	return func(ctx context.Context) (Runner, string, error) {
 		program, version, err := telegrafModule.find(ctx)
 		return &Process{Command: func(j Job) (*exec.Cmd, error) {
-			_, err := j.write("telegraf.conf", "${pool}", strconv.Itoa(connections))
+			_, err := j.write("telegraf.conf", "${pool}", strconv.Itoa(connections), "${more}", moreInput)
 			return exec.Command(program, "--config", "telegraf.conf"), err
 		}}, version, err
 	}

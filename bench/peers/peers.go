@@ -37,9 +37,10 @@ const (
 // All returns the peers.
 func All() []Peer {
 	return []Peer{
-		{Name: "telegraf", Columns: keyedByTime, Identity: "time", Get: telegraf(1)},
-		{Name: "telegraf-pool", Columns: keyedByTime, Identity: "time", Get: telegraf(4)},
-		{Name: "telegraf-no-key", Columns: "time timestamp, value text", Identity: "time", Get: telegraf(1), FaultsOnly: true},
+		{Name: "telegraf", Columns: keyedByTime, Identity: "time", Get: telegraf(1, "")},
+		{Name: "telegraf-pool", Columns: keyedByTime, Identity: "time", Get: telegraf(4, "")},
+		{Name: "telegraf-headers", Columns: keyedByTime + ", topic text not null, traceparent text not null", Identity: "time", Get: telegraf(1, telegrafOrigin)},
+		{Name: "telegraf-no-key", Columns: "time timestamp, value text", Identity: "time", Get: telegraf(1, ""), FaultsOnly: true},
 		{Name: "bento", Columns: keyedByOffset, Identity: "part, pos", Get: bento},
 		{Name: "connect", Columns: keyedByOffset, Identity: "part, pos", Get: connect, Warms: true},
 	}
