@@ -17,9 +17,12 @@ const (
 	leftToOthers = 16
 )
 
+// cores is noted before the program lowers GOMAXPROCS.
+var cores = runtime.GOMAXPROCS(0)
+
 // mostConnections is how many may write at once.
 func (s Settings) mostConnections() int {
-	return cmp.Or(s.Connections, min(runtime.GOMAXPROCS(0), mostByDefault))
+	return cmp.Or(s.Connections, min(cores, mostByDefault))
 }
 
 // openExtra makes one attempt at a connection that the sink can do without.

@@ -3,7 +3,6 @@
 package sink
 
 import (
-	"runtime"
 	"strings"
 	"testing"
 
@@ -27,7 +26,8 @@ func TestConnectionsFollowPartitionsCoresAndRoom(t *testing.T) {
 		"the database has few":   {8, []int32{0, 1, 2}, "alter database DB connection limit 10", "", 1},
 	} {
 		t.Run(name, func(t *testing.T) {
-			defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(c.cores))
+			defer func(before int) { cores = before }(cores)
+			cores = c.cores
 			r := newRig(t, shared)
 			plain, role := r.newRole()
 			plain.set, plain.role = c.set, sdk.RoleGating
