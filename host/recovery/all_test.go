@@ -10,6 +10,7 @@ import (
 
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
+	"github.com/twg-io/twg/sdk/ledger"
 )
 
 // shaky is a store of which so many calls fail at first.
@@ -64,5 +65,26 @@ func TestAllFinishesAWindowThatLacksNothing(t *testing.T) {
 		if _, err := w.All(t.Context()); err != nil || len(store.windows()) > 0 || len(sink.sent) > 0 {
 			t.Errorf("error %v, windows %v, %d rows sent again", err, store.windows(), len(sink.sent))
 		}
+	})
+}
+
+// A window across a hole in raw could never be completed.
+func TestAllRebuildsBothSidesOfAHoleInRaw(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		store := newTable(1, 40)
+		x := store.streams[0]
+		store.hold(sdk.LaneRaw, x, coverage.Interval{From: 50, Next: 90})
+		store.book(copyLane, x, ledger.Delta{Floor: 90})
+		w, sink := newWorker(t, store, func(*sdk.Span) sdk.OutcomeKind { return sdk.Durable })
+		rebuild := func(want int) {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+			defer cancel()
+			if _, err := w.All(ctx); err != nil || len(store.windows()) > 0 || len(sink.sent) != want {
+				t.Fatalf("error %v, windows %v, %d rows of %d", err, store.windows(), len(sink.sent), want)
+			}
+		}
+		rebuild(80)
+		store.hold(sdk.LaneRaw, x, coverage.Interval{From: 40, Next: 50})
+		rebuild(90)
 	})
 }

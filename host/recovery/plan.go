@@ -75,6 +75,9 @@ func Plan(k *Known, o Options) []sdk.RecoveryWindow {
 	for _, w := range k.Windows {
 		taken.AddHeld(coverage.Interval{From: w.From, Next: w.Next})
 	}
+	for _, i := range k.Raw.Holes(k.plannable(o)) {
+		taken.AddHeld(i) // a window across it could not be completed
+	}
 	holes := func(in []coverage.Interval) (out []coverage.Interval) {
 		for _, i := range in {
 			out = append(out, taken.Missing(i)...)
