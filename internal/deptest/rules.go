@@ -68,7 +68,7 @@ var rules = []rule{
 		},
 	},
 	{
-		"gRPC and protobuf stay behind internal/wire, so that a carrier can be replaced; for Zerobus they are the driver",
+		"gRPC and protobuf stay behind internal/wire, so that the transport can be replaced; for Zerobus they are the driver",
 		except("internal", "sdk/serve", "host/plugins", "plugins/zerobus", "bench"),
 		func(pkg, imp string) bool {
 			readsRecords := pkg == "host/contract/protobuf" && below("google.golang.org/protobuf")(imp)

@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"net"
@@ -15,6 +16,19 @@ import (
 //
 // A nil *bypass stands for a stream whose payloads travel in its messages.
 type bypass struct{ conn net.Conn }
+
+// newBypass closes conn when the stream ends.
+func newBypass(stream context.Context, conn net.Conn) *bypass {
+	b := &bypass{conn}
+	context.AfterFunc(stream, b.close)
+	return b
+}
+
+func (b *bypass) close() {
+	if b != nil {
+		b.conn.Close()
+	}
+}
 
 // send sends a batch's message with msg, and then its payload.
 func (b *bypass) send(msg func(any) error, o *outgoing) error {
@@ -60,7 +74,7 @@ func (b *bypass) fill(payload *[]byte, n uint32) error {
 
 // broken closes the connection, so that no later payload is taken for the rest of this one.
 func (b *bypass) broken(op string, err error) error {
-	b.conn.Close()
+	b.close()
 	return connectionGone(op, err)
 }
 

@@ -5,10 +5,12 @@ import (
 	"errors"
 	"io"
 	"net"
+	"os"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/twg-io/twg/internal/twgpb"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -104,17 +106,49 @@ func TestAWriteThatIsStuckInTheBypassEndsWithItsSession(t *testing.T) {
 	}
 }
 
-func TestAPluginThatDoesNotAnswerABypassIsGivenUp(t *testing.T) {
-	inBubble(t, func() sdk.Plugin { return newStepSink() }, func(t *testing.T, c *Client) {
-		c.bypass.Store(true)
-		c.opt.DialBypass = func(context.Context) (net.Conn, error) { near, _ := net.Pipe(); return near, nil }
-		ses, _, _ := sessionFor(1)
-		began := time.Now()
-		_, err := c.Sink(sdk.Capabilities{}).Open(t.Context(), ses)
-		if !errors.Is(err, ErrConnection) || time.Since(began) != missedPings*PingInterval {
-			t.Errorf("after %v: %v", time.Since(began), err)
-		}
-	})
+func TestAStreamDoesWithoutABypassThatCannotBeHad(t *testing.T) {
+	for name, dial := range map[string]func(context.Context) (net.Conn, error){
+		"the socket is gone": func(context.Context) (net.Conn, error) { return nil, os.ErrNotExist },
+		"no answer":          func(context.Context) (net.Conn, error) { near, _ := net.Pipe(); return near, nil },
+	} {
+		sink := sinkThat(func(_ context.Context, b *sdk.Batch) (sdk.Receipt, error) { return sdk.AllDurable(0, b), nil })
+		inBubble(t, func() sdk.Plugin { return sink }, func(t *testing.T, c *Client) {
+			c.bypass.Store(true)
+			c.opt.DialBypass = dial
+			ses, receipts, _ := sessionFor(1)
+			w, err := c.Sink(sdk.Capabilities{}).Open(t.Context(), ses)
+			if err != nil {
+				t.Fatalf("%s: %v", name, err)
+			}
+			if err := errors.Join(w.Write(t.Context(), numbered(t, 1, 1000)), w.Close(t.Context())); err != nil || len(receipts) != 1 {
+				t.Errorf("%s: %d receipts, %v", name, len(receipts), err)
+			}
+		})
+	}
+}
+
+// The host sends no ping in time and reads no payload, as if it were frozen.
+func TestASourceGivesUpABatchThatASilentHostDoesNotRead(t *testing.T) {
+	src := newScripted()
+	s := NewServer(src, Options{PingInterval: 20 * time.Millisecond})
+	t.Cleanup(s.Wait)
+	c := dialServer(t, s, serveFor(t, s.Register))
+	unread, number, err := c.dialBypass(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer unread.Close()
+	stream, err := twgpb.NewSourceClient(c.conn).Run(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	_ = stream.Send(&twgpb.SourceCommand{Msg: &twgpb.SourceCommand_Open{Open: &twgpb.OpenSource{Bypass: number}}})
+	_ = stream.Send(&twgpb.SourceCommand{Msg: &twgpb.SourceCommand_Credit{Credit: &twgpb.Credit{Bytes: 1 << 20}}})
+	ev, sent := receive(t, src.opened, "open"), make(chan error)
+	go func() { sent <- ev.Batch(t.Context(), numbered(t, 1, 1000)) }()
+	if err := receive(t, sent, "end of the batch"); err == nil || !strings.Contains(err.Error(), "pings") {
+		t.Errorf("batch: %v", err)
+	}
 }
 
 func TestABypassThatNoStreamClaimsIsClosed(t *testing.T) {

@@ -8,19 +8,21 @@ import (
 )
 
 // openBypass connects a bypass that lasts as long as stream, and returns the number by
-// which the plugin knows it. ctx bounds the connecting only. Without the feature there is none.
-func (c *Client) openBypass(ctx, stream context.Context) (*bypass, uint64, error) {
+// which the plugin knows it. ctx bounds the connecting only.
+//
+// If that fails, the stream does without: a cleaner of temporary files may have removed
+// the socket of a plugin that works. One that does not is noticed by the stream itself.
+func (c *Client) openBypass(ctx, stream context.Context) (*bypass, uint64) {
 	if !c.bypass.Load() {
-		return nil, 0, nil
+		return nil, 0
 	}
-	patient, cancel := context.WithTimeout(ctx, missedPings*cmp.Or(c.opt.PingInterval, PingInterval))
+	ctx, cancel := context.WithTimeout(ctx, cmp.Or(c.opt.PingInterval, PingInterval))
 	defer cancel()
-	conn, number, err := c.dialBypass(patient)
+	conn, number, err := c.dialBypass(ctx)
 	if err != nil {
-		return nil, 0, cmp.Or(context.Cause(ctx), connectionGone("connect to plugin "+c.desc.Name, err))
+		return nil, 0
 	}
-	context.AfterFunc(stream, func() { conn.Close() })
-	return &bypass{conn}, number, nil
+	return newBypass(stream, conn), number
 }
 
 func (c *Client) dialBypass(ctx context.Context) (conn net.Conn, number uint64, err error) {

@@ -46,7 +46,7 @@ func (b *bypasses) take(number uint64) net.Conn {
 	return conn
 }
 
-// claim gives a stream the bypass that it names, if any, and closes it with the stream.
+// claim gives a stream the bypass that it names, if any.
 func (b *bypasses) claim(stream context.Context, number uint64) (*bypass, error) {
 	if number == 0 {
 		return nil, nil
@@ -55,6 +55,5 @@ func (b *bypasses) claim(stream context.Context, number uint64) (*bypass, error)
 	if conn == nil {
 		return nil, connectionGone("claim bypass", net.ErrClosed)
 	}
-	context.AfterFunc(stream, func() { conn.Close() })
-	return &bypass{conn}, nil
+	return newBypass(stream, conn), nil
 }

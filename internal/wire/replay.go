@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 
+	"google.golang.org/grpc/status"
+
 	"github.com/twg-io/twg/internal/twgpb"
 	"github.com/twg-io/twg/sdk"
 )
@@ -53,18 +55,15 @@ type replayClient struct{ c *Client }
 func (c replayClient) Replay(ctx context.Context, w sdk.Window, f func(*sdk.Batch) error) ([]sdk.Span, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	in, bypass, err := c.c.openBypass(ctx, ctx)
-	if err != nil {
-		return nil, err
-	}
+	in, bypass := c.c.openBypass(ctx, ctx)
 	stream, err := twgpb.NewSinkClient(c.c.conn).Replay(ctx, &twgpb.ReplayRequest{Stream: toStream(w.Stream), From: w.From, Next: w.Next, Bypass: bypass})
 	if err != nil {
 		return nil, fromStatus("replay "+w.Stream.String(), err)
 	}
-	return receiveReplay(stream, in, w, f)
+	return receiveReplay(ctx, stream, in, w, f)
 }
 
-func receiveReplay(stream twgpb.Sink_ReplayClient, in *bypass, w sdk.Window, f func(*sdk.Batch) error) ([]sdk.Span, error) {
+func receiveReplay(ctx context.Context, stream twgpb.Sink_ReplayClient, in *bypass, w sdk.Window, f func(*sdk.Batch) error) ([]sdk.Span, error) {
 	for {
 		m, err := stream.Recv()
 		if err != nil {
@@ -73,7 +72,7 @@ func receiveReplay(stream twgpb.Sink_ReplayClient, in *bypass, w sdk.Window, f f
 		switch e := m.Msg.(type) {
 		case *twgpb.ReplayEvent_Batch:
 			if err := in.fill(&e.Batch.Frame, e.Batch.Bypassed); err != nil {
-				return nil, cmp.Or(stream.Context().Err(), err)
+				return nil, cmp.Or(fromStatus("replay "+w.Stream.String(), status.FromContextError(ctx.Err()).Err()), err)
 			}
 			if err := replayed(e.Batch, f); err != nil {
 				return nil, err

@@ -132,9 +132,15 @@ func inTurn[O opening](ctx context.Context, s *Server, open O, err error, serve 
 
 // tend starts the goroutines that every stream has on the plugin's side. stop
 // is called when the process is asked to end.
-func (s *Server) tend(l *life, p *pulse, receive func() error, stop func(time.Duration)) {
+func (s *Server) tend(l *life, p *pulse, payloads *bypass, receive func() error, stop func(time.Duration)) {
 	s.receive(l, receive)
-	l.run(func() error { return p.watch(l.ctx) })
+	l.run(func() error {
+		if err := p.watch(l.ctx); err != nil {
+			l.cancel(err)
+			payloads.close() // a silent host does not read, so a write would never end
+		}
+		return nil
+	})
 	l.run(func() error { return p.talk(l.ctx) })
 	l.run(func() error {
 		s.stopping(l.ctx, stop)

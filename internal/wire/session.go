@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/twg-io/twg/sdk"
@@ -18,6 +19,8 @@ type session struct {
 	opened  chan struct{} // closed by the receiver at Opened
 	stopped chan struct{} // closed by the receiver at Stopped
 	done    chan struct{} // closed once every goroutine has ended
+
+	stopAsked atomic.Bool
 
 	mu      sync.Mutex
 	closing bool // nothing is to be told: not opened yet, or being closed
@@ -84,6 +87,15 @@ func (s *session) open() error {
 	}
 }
 
+// stop notes Stopped. A plugin says it unasked after SIGTERM, and then exits.
+func (s *session) stop() error {
+	close(s.stopped)
+	if s.stopAsked.Load() {
+		return nil
+	}
+	return connectionGone("receive from plugin", errors.New("it was told to stop, but not by twg"))
+}
+
 func (s *session) quiet() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -108,6 +120,7 @@ func (s *session) close(ctx context.Context, stop func(deadlineMS int64) any) er
 		}
 		return context.Cause(ctx)
 	}
+	s.stopAsked.Store(true)
 	if err := s.out.send(stop(untilMS(ctx))); err != nil {
 		<-s.ctx.Done() // the receiver learns why
 	}

@@ -260,3 +260,17 @@ func TestASinkMayFailByItself(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+// SIGTERM to a plugin alone must not leave the host waiting for its pings.
+func TestAPluginThatStopsUnaskedEndsItsSession(t *testing.T) {
+	s := NewServer(newStepSink(), Options{})
+	t.Cleanup(s.Wait)
+	ses, _, failed := sessionFor(1)
+	if _, err := dialServer(t, s, serveFor(t, s.Register)).Sink(sdk.Capabilities{}).Open(t.Context(), ses); err != nil {
+		t.Fatal(err)
+	}
+	s.Stop()
+	if err := receive(t, failed, "failure"); sdk.KindOf(err) != sdk.KindRetryable || !strings.Contains(err.Error(), "not by twg") {
+		t.Errorf("failed with %v", err)
+	}
+}

@@ -5,8 +5,8 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// batch takes a batch that the host sent. It never blocks: queue holds as many
-// batches as there is credit for.
+// batch takes a batch that the host sent. It waits only for the payload: queue holds as
+// many batches as there is credit for.
 func (r *sinkRun) batch(m *twgpb.SinkBatch) error {
 	switch {
 	case !r.opened.Load():

@@ -17,11 +17,12 @@ type sinkClient struct {
 // Open begins a session on the plugin's process; ctx bounds Open only.
 func (c sinkClient) Open(ctx context.Context, ses sdk.Session) (sdk.Writer, error) {
 	s := &sinkSession{session: newSession(ctx), ses: ses, caps: c.caps, typed: c.c.typed.Load(), credit: newCredit(true), ledger: newLedger(ses.Granularity)}
-	bypass, err := s.connect(ctx, c.c)
+	stream, err := twgpb.NewSinkClient(c.c.conn).Run(s.ctx)
 	if err != nil {
-		s.cancel(err)
-		return nil, err
+		return nil, fromStatus("open sink "+c.c.desc.Name, err)
 	}
+	payloads, bypass := c.c.openBypass(ctx, s.ctx)
+	s.stream, s.out.msg, s.out.bypass = stream, stream.SendMsg, payloads
 	s.pulse = newPulse(c.c.opt.PingInterval, s.ledger.oldest, s.beat)
 	s.start(s.receive, ses.Fail)
 	s.out.send(&twgpb.SinkCommand{Msg: &twgpb.SinkCommand_Open{Open: &twgpb.OpenSink{Session: ses.ID, Limits: toLimits(ses.Limits), Bypass: bypass,
@@ -30,18 +31,6 @@ func (c sinkClient) Open(ctx context.Context, ses sdk.Session) (sdk.Writer, erro
 		return nil, err
 	}
 	return s, nil
-}
-
-// connect opens the stream, and returns the number of its bypass.
-func (s *sinkSession) connect(ctx context.Context, c *Client) (bypass uint64, err error) {
-	if s.out.bypass, bypass, err = c.openBypass(ctx, s.ctx); err != nil {
-		return 0, err
-	}
-	if s.stream, err = twgpb.NewSinkClient(c.conn).Run(s.ctx); err != nil {
-		return 0, fromStatus("open sink "+c.desc.Name, err)
-	}
-	s.out.msg = s.stream.SendMsg
-	return bypass, nil
 }
 
 // sinkSession is the host's side of a sink's session.
@@ -124,8 +113,7 @@ func (s *sinkSession) handle(m *twgpb.SinkEvent) (done bool, err error) {
 	case *twgpb.SinkEvent_Error:
 		return false, fromError(e.Error)
 	case *twgpb.SinkEvent_Stopped:
-		close(s.stopped)
-		return true, nil
+		return true, s.stop()
 	case *twgpb.SinkEvent_Ping:
 		s.pulse.ping(e.Ping)
 	case *twgpb.SinkEvent_Pong:

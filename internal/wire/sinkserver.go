@@ -77,7 +77,7 @@ func newSinkRun(s sinkServer, stream twgpb.Sink_RunServer, open *twgpb.OpenSink,
 }
 
 func (r *sinkRun) serve() error {
-	r.server.s.tend(r.life, r.pulse, r.receive, r.stop)
+	r.server.s.tend(r.life, r.pulse, r.in, r.receive, r.stop)
 	w, err := r.server.sink.Open(r.ctx, r.session())
 	if err != nil {
 		r.end(err)

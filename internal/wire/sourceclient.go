@@ -15,11 +15,12 @@ type sourceClient struct{ plugin }
 func (c sourceClient) Open(ctx context.Context, ev sdk.Events) (sdk.Reader, error) {
 	s := &sourceSession{session: newSession(ctx), ev: ev, credit: newCredit(false), calls: newCalls(), revoke: newRevocations(),
 		data: newInbox(dataCap), control: newInbox(controlCap)}
-	bypass, err := s.connect(ctx, c.c)
+	stream, err := twgpb.NewSourceClient(c.c.conn).Run(s.ctx)
 	if err != nil {
-		s.cancel(err)
-		return nil, err
+		return nil, fromStatus("open source "+c.c.desc.Name, err)
 	}
+	payloads, bypass := c.c.openBypass(ctx, s.ctx)
+	s.stream, s.out.msg, s.in = stream, stream.SendMsg, payloads
 	s.pulse = newPulse(c.c.opt.PingInterval, func() uint64 { return 0 }, s.beat)
 	s.run(func() error { return s.data.run(s.ctx) })
 	s.run(func() error { return s.control.run(s.ctx) })
@@ -29,18 +30,6 @@ func (c sourceClient) Open(ctx context.Context, ev sdk.Events) (sdk.Reader, erro
 		return nil, err
 	}
 	return s, nil
-}
-
-// connect opens the stream, and returns the number of its bypass.
-func (s *sourceSession) connect(ctx context.Context, c *Client) (bypass uint64, err error) {
-	if s.in, bypass, err = c.openBypass(ctx, s.ctx); err != nil {
-		return 0, err
-	}
-	if s.stream, err = twgpb.NewSourceClient(c.conn).Run(s.ctx); err != nil {
-		return 0, fromStatus("open source "+c.desc.Name, err)
-	}
-	s.out.msg = s.stream.SendMsg
-	return bypass, nil
 }
 
 // sourceSession is the host's side of a source's stream. The receiver always
@@ -104,8 +93,7 @@ func (s *sourceSession) handle(m *twgpb.SourceEvent) (done bool, err error) {
 	case *twgpb.SourceEvent_Error:
 		return false, fromError(e.Error)
 	case *twgpb.SourceEvent_Stopped:
-		close(s.stopped)
-		return true, nil
+		return true, s.stop()
 	case *twgpb.SourceEvent_Ping:
 		s.pulse.ping(e.Ping)
 		return false, nil

@@ -59,7 +59,7 @@ func newSourceRun(s sourceServer, stream twgpb.Source_RunServer, open *twgpb.Ope
 }
 
 func (r *sourceRun) serve() error {
-	r.server.s.tend(r.life, r.pulse, r.receive, func(d time.Duration) { r.stopped <- d })
+	r.server.s.tend(r.life, r.pulse, r.out.bypass, r.receive, func(d time.Duration) { r.stopped <- d })
 	reader, err := r.server.source.Open(r.ctx, sourceEvents{r})
 	if err != nil {
 		r.end(err)
