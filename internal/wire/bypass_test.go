@@ -90,6 +90,17 @@ func TestTheHostHearsNothingAfterAPayloadThatIsCutShort(t *testing.T) {
 	}
 }
 
+func TestAReplayHandsOnNothingOfAPayloadThatIsCutShort(t *testing.T) {
+	replayBatches = []*sdk.Batch{batchOf(t, orders, 0, 3, 100)}
+	c := clientOf(t, &memoryStore{Sink: sinkThat(nil)})
+	through(c, cutConn{toRead: numberBytes + replayBatches[0].Frame.Len() - 1})
+	r, batches := c.Sink(sdk.Capabilities{Replayable: true}).(sdk.Replayer), 0
+	_, err := r.Replay(t.Context(), sdk.Window{Stream: orders, Next: 3}, func(*sdk.Batch) error { batches++; return errors.New("handed on") })
+	if !errors.Is(err, ErrConnection) || batches > 0 {
+		t.Errorf("%v, after %d batches", err, batches)
+	}
+}
+
 func TestAWriteThatIsStuckInTheBypassEndsWithItsSession(t *testing.T) {
 	c, stalled, wrote := clientOf(t, newStepSink()), make(chan struct{}), make(chan error)
 	through(c, cutConn{toRead: numberBytes, toWrite: 10, stalled: stalled})

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/tls"
+	"errors"
 	"net"
 	"sync/atomic"
 	"testing"
@@ -106,6 +107,25 @@ func TestLaterBypassesResumeTheFirstHandshake(t *testing.T) {
 			t.Errorf("bypass %d: resumed is %v", i, resumed)
 		}
 		conn.Close()
+	}
+}
+
+// With TLS's own Close, the write would run into a timeout instead.
+func TestClosingABypassEndsAWriteThatIsStuck(t *testing.T) {
+	s := serveSecured(t, newStepSink(), true)
+	conn, number, err := s.client(t, Options{DialBypass: s.dialBypass}).dialBypass(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	far, wrote := s.server.bypasses.take(number), make(chan error)
+	defer far.Close()
+	go func() { _, err := conn.Write(make([]byte, 8*socketBuffer)); wrote <- err }()
+	if _, err := far.Read(make([]byte, 1)); err != nil {
+		t.Fatal(err)
+	}
+	conn.Close()
+	if err := receive(t, wrote, "end of the write"); !errors.Is(err, net.ErrClosed) {
+		t.Errorf("write: %v", err)
 	}
 }
 

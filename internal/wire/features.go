@@ -16,10 +16,11 @@ const featureBypass = "bypass"
 
 // features are what this side can do beyond version 1's base.
 func features(bypass bool) []string {
+	known := []string{featureWritten, featureTable, featureRoles}
 	if bypass {
-		return append(features(false), featureBypass)
+		known = append(known, featureBypass)
 	}
-	return []string{featureWritten, featureTable, featureRoles}
+	return known
 }
 
 // agreed is the part of what the other side named that this side knows.
