@@ -74,7 +74,7 @@ func TestWorldHasTeeth(t *testing.T) {
 		seed      uint64 // with which it does not take long
 	}{
 		{"early-receipt", "INV1|which raw does not hold", 1},
-		{"no-sync-raw", "INV1: after a power cut", 1},
+		{"no-sync-raw", "raw has all below|which raw does not hold", 1}, // at the cut, or when a host acts on what it lost
 		{"no-sync-secondary", "INV8: after a power cut", 3000},
 		{"no-epoch", "INV6: h[0-9]+ writes", 3000},
 		{"no-fence", "INV6: h[0-9]+ completes", 2013},
