@@ -38,6 +38,9 @@ func (d *Dialer) setUp(ctx context.Context, conn *pgx.Conn) error {
 	if _, err := conn.Exec(ctx, d.settings()); err != nil {
 		return fmt.Errorf("set up the session: %w", err)
 	}
+	if err := preferLZ4(ctx, conn); err != nil {
+		return fmt.Errorf("set up the session: %w", err)
+	}
 	return d.check(ctx, conn)
 }
 
