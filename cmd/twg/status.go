@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 
+	"github.com/twg-io/twg/host/offsetstore"
 	"github.com/twg-io/twg/host/recovery"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
@@ -180,7 +181,7 @@ func (p *pipelineStatus) fill(s *standing, skips func(sink string) bool) {
 	p.Streams, p.Windows = []streamStatus{}, []windowStatus{}
 	for i, stream := range s.streams {
 		raw := s.raw[i]
-		holes := raw.Holes(coverage.Interval{Next: raw.End()})
+		holes := raw.Holes(coverage.Interval{Next: offsetstore.End(raw)})
 		x := streamStatus{streamName: nameOf(stream), Lanes: []laneStatus{},
 			Raw: rawStatus{raw.FirstHole(), s.floors[i], positions(raw.Held()), len(holes), positions(holes)}}
 		for _, l := range s.lanes {

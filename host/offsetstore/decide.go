@@ -110,7 +110,8 @@ func withStore(a sdk.Assignment, name sdk.Stream, c committed, cov *coverage.Set
 // position in a hole would be reused for a different record, and a held one would be
 // mistaken for a duplicate. The holes are records lost in flight during a crash.
 func AfterAll(s sdk.Stream, cov *coverage.Set) Decision {
-	d := Decision{Position: cov.End(), Lost: GapVoids(cov, 0, cov.End())}
+	end := End(cov)
+	d := Decision{Position: end, Lost: GapVoids(cov, 0, end)}
 	if len(d.Lost) > 0 {
 		d.Alarm = fmt.Sprintf("positions [%d,%d) of %s, and perhaps more below %d, were on their way when the source, the sink or the host ended, and cannot be had again",
 			d.Lost[0].From, d.Lost[0].Next, s, d.Position)

@@ -127,6 +127,11 @@ func TestGapVoids(t *testing.T) {
 func TestAfterAll(t *testing.T) {
 	voided := set(iv(0, 5))
 	voided.AddVoid(coverage.Void{Interval: iv(5, 9), Reason: coverage.Retention})
+	marked := func(s *coverage.Set) *coverage.Set {
+		s.AddVoid(Begins(0))
+		s.AddVoid(AliasVoid())
+		return s
+	}
 	for _, c := range []struct {
 		name string
 		cov  *coverage.Set
@@ -137,6 +142,8 @@ func TestAfterAll(t *testing.T) {
 		{"whole", set(iv(0, 40)), 40, nil},
 		{"holes", set(iv(3, 10), iv(15, 20)), 20, []coverage.Interval{iv(0, 3), iv(10, 15)}},
 		{"voids are no holes", voided, 9, nil},
+		{"only markers", marked(set()), 0, nil},
+		{"markers are no records", marked(set(iv(3, 10))), 10, []coverage.Interval{iv(0, 3)}},
 	} {
 		d := AfterAll(sdk.Stream{Topic: "t"}, c.cov)
 		if d.Position != c.want || d.Resolve != nil || len(d.Lost) != len(c.lost) || (d.Alarm != "") != (len(c.lost) > 0) {

@@ -34,6 +34,19 @@ func isNamed(a sdk.Assignment) bool {
 	return base != ""
 }
 
+// End is the first position above all that a set says about records. Unlike the set's
+// own end, it leaves out the markers.
+func End(set *coverage.Set) int64 {
+	if set.End() <= aliasAt {
+		return set.End()
+	}
+	holes := set.Holes(coverage.Interval{Next: aliasAt})
+	if n := len(holes); n > 0 && holes[n-1].Next == aliasAt {
+		return holes[n-1].From
+	}
+	return aliasAt
+}
+
 func isKnown(set *coverage.Set) bool { return set != nil && set.End() > 0 }
 
 // cutMark separates an incarnation from its number of cuts.
