@@ -17,7 +17,6 @@ type Decision struct {
 	// Resolved turns its answer into the final decision.
 	Position int64
 	Resolve  *sdk.Query
-	cut      bool // it is to be known that there was one
 	// Void, if not empty, must be durable under the stream's epoch before
 	// Start. It never overlaps what raw holds.
 	Void coverage.Void
@@ -128,19 +127,13 @@ func initial(a sdk.Assignment, foreign bool) *sdk.Query {
 	return q
 }
 
-// Resolved completes a decision with the position that the source found.
+// Resolved completes a decision with the position that the source found. It is recorded
+// even if it skips nothing: after a restart the source might find a later one, and what
+// lies between would be lost without an alarm.
 func (d Decision) Resolved(position int64) Decision {
-	earliest := d.Resolve.At == sdk.StartEarliest
 	d.Position, d.Resolve = position, nil
-	switch {
-	case d.CommitFirst:
-	case position > 0, d.cut:
+	if !d.CommitFirst {
 		d.Void = Begins(position)
-	case !earliest:
-		// Nothing is skipped, but that it was decided has to be known: after a
-		// restart "latest" would be another position, and what lies between is
-		// lost.
-		d.Void = decidedAtZero()
 	}
 	return d
 }
@@ -160,7 +153,7 @@ func AtCut(a sdk.Assignment, g sdk.Gap, cov *coverage.Set) Decision {
 	case isKnown(cov): // decided already
 		return Decision{Position: cov.FirstHole()}
 	case g.Cause != sdk.GapDiverged:
-		return Decision{Resolve: &sdk.Query{Stream: a.Stream, At: sdk.StartEarliest}, CommitFirst: cov == nil, cut: cov != nil}
+		return Decision{Resolve: &sdk.Query{Stream: a.Stream, At: sdk.StartEarliest}, CommitFirst: cov == nil}
 	case cov == nil:
 		return Decision{Position: g.Available, CommitFirst: true}
 	}

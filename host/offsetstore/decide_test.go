@@ -91,15 +91,17 @@ func TestResolvedIsRecorded(t *testing.T) {
 	if d.Position != 100 || d.Void.Interval != iv(0, 100) || d.Void.Reason != coverage.BeforeStart {
 		t.Errorf("%+v", d)
 	}
-	if d = Decide(sdk.Assignment{Committed: -1, Initial: sdk.StartEarliest}, sdk.Stream{}, sdk.NoPosition, set()).Resolved(0); !d.Void.Empty() {
-		t.Errorf("a void of nothing: %+v", d)
+}
+
+// The same at the first position: nothing is skipped, but the choice must be known to
+// the next start.
+func TestStartAtZeroIsRecorded(t *testing.T) {
+	for name, at := range map[string]sdk.StartAt{"earliest": sdk.StartEarliest, "latest": sdk.StartLatest, "time": sdk.StartTimestamp} {
+		t.Run(name, func(t *testing.T) { checkStartAtZero(t, sdk.Assignment{Committed: -1, Initial: at}) })
 	}
 }
 
-// The same where "latest" is the first position: nothing is skipped, but the
-// choice must be known to the next start.
-func TestLatestOfAnEmptyStreamIsRecorded(t *testing.T) {
-	a := sdk.Assignment{Committed: -1, Initial: sdk.StartLatest}
+func checkStartAtZero(t *testing.T, a sdk.Assignment) {
 	cov := set()
 	d := Decide(a, a.Stream, sdk.NoPosition, cov).Resolved(0)
 	if d.Position != 0 || d.Void.Empty() {

@@ -5,11 +5,34 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
 func (w *world) lakeFile(more, position string) string {
 	return w.fileWith(more, position, fmt.Sprintf("sink \"parquet\" \"lake\" {\n config { dir = %q }\n}", w.dir))
+}
+
+// The host stopped before it had read anything. It must not take the next start for the first.
+func TestRetentionPastAFirstStartAtZero(t *testing.T) {
+	t.Parallel()
+	for name, position := range map[string]string{"group": fmt.Sprintf("group = %q", group), "named": partitionZero} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, nil)
+			mustCatchUp(t, w.lakeFile("", position))
+			w.produce(numbered(10)...)
+			if err := w.broker.DeleteRecords(topic, 0, 4); err != nil {
+				t.Fatal(err)
+			}
+			if code, said := catchUp(t, w.lakeFile("", position)); code != 1 || !strings.Contains(said, "cannot be read at position 0") {
+				t.Errorf("exit code %d\n%s", code, said)
+			}
+			said := mustCatchUp(t, w.lakeFile(`on_gap = "continue"`, position))
+			if !strings.Contains(said, "ALARM: positions [0,4)") || !strings.Contains(said, "orders: 6 records") {
+				t.Errorf("no alarm, or not the rest:\n%s", said)
+			}
+		})
+	}
 }
 
 func TestNothingIsMissingAfterAFirstStartAtZero(t *testing.T) {
