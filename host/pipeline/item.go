@@ -96,16 +96,12 @@ func (it *item) wanted() bool {
 	return false
 }
 
-// markDurable removes [from, next) from what is left of span i and returns the
-// number of rows removed.
+// markDurable removes [from, next) from what is left of span i and returns the number
+// of rows there. Those of a dropped run count too: the next run begins behind them.
 func (it *item) markDurable(i int, from, next int64) int {
-	n := 0
-	for _, l := range it.left[i] {
-		r := it.rowsWithin(i, max(l.From, from), min(l.Next, next))
-		n += r.To - r.From
-	}
 	it.left[i] = subtract(it.left[i], from, next)
-	return n
+	r := it.rowsWithin(i, from, next)
+	return r.To - r.From
 }
 
 // subtract removes [from, next) from sorted intervals.

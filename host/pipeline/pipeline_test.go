@@ -336,6 +336,28 @@ func TestSourceRestarts(t *testing.T) {
 	})
 }
 
+// The next run begins behind a batch that was stored but not yet answered when the source died.
+func TestReceiptOfAnEndedRunIsCounted(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		topic, sink := newTopic(1, 30), &fakeSink{store: newStore()}
+		cfg := config(topic, sink)
+		sink.script = func(w *fakeWriter, b *sdk.Batch) bool {
+			if b.Seq > 1 {
+				return false
+			}
+			receipt := sdk.AllOutcome(w.ses.ID, b, sink.store.write(b), "")
+			cfg.Source.(*fakeSource).reader().ev.Fail(errors.New("killed"))
+			synctest.Wait()
+			w.ses.Report(receipt)
+			return true
+		}
+		p, err := run(t, cfg)
+		if got := p.Status().Records; err != nil || got != 30 {
+			t.Errorf("%d records are counted, want 30; error %v", got, err)
+		}
+	})
+}
+
 // A stop while the sink is in backoff is prompt.
 func TestStopDuringBackoff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
