@@ -97,7 +97,7 @@ func (it *item) wanted() bool {
 }
 
 // markDurable removes [from, next) from what is left of span i and returns the number
-// of rows there. Those of a dropped run count too: the next run begins behind them.
+// of rows there. Those of a dropped run count too, as the next run seldom repeats them.
 func (it *item) markDurable(i int, from, next int64) int {
 	it.left[i] = subtract(it.left[i], from, next)
 	r := it.rowsWithin(i, from, next)

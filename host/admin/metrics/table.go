@@ -83,7 +83,7 @@ var hostRows = labelled(nil, []of[*view.Host]{
 var pipelineRows = labelled([]string{"pipeline"}, []of[onePipeline]{
 	row("twg_pipeline_running", gauge, "1 while the pipeline runs.", func(a onePipeline) float64 { return bit(!a.of.Ended) }),
 	row("twg_pipeline_silence_seconds", gauge, "Time since the pipeline last reported its status.", func(a onePipeline) float64 { return a.age(a.of.Answered) }),
-	row("twg_records_durable_total", counter, "Records that the gating sink has confirmed.", func(a onePipeline) float64 { return float64(a.of.Records) }),
+	row("twg_records_durable_total", counter, "Records that the gating sink has confirmed. One that is read and confirmed again counts again.", func(a onePipeline) float64 { return float64(a.of.Records) }),
 	row("twg_bytes_durable_total", counter, "Frame bytes of the records that the gating sink has confirmed.", func(a onePipeline) float64 { return float64(a.of.Bytes) }),
 	row("twg_alarms_total", counter, "Alarms raised because the source and a sink disagree or data was lost.", func(a onePipeline) float64 { return float64(a.of.Alarms) }),
 	row("twg_streams", gauge, "Streams that are assigned to this host.", func(a onePipeline) float64 { return float64(len(a.of.Streams)) }),
