@@ -98,6 +98,9 @@ type Capabilities struct {
 	// it a stream that has got an incarnation, or whose log was cut and filled
 	// anew, cannot go on.
 	Renames bool
+	// KeepsStart: the earliest position of a stream never changes, as it does by
+	// retention. That saves the host a durable write for each new stream.
+	KeepsStart bool
 
 	// Durable: a receipt means stable storage, surviving loss of power.
 	Durable bool

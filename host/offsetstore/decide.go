@@ -17,6 +17,8 @@ type Decision struct {
 	// Resolved turns its answer into the final decision.
 	Position int64
 	Resolve  *sdk.Query
+	// Lasting: the source will always give the same answer.
+	Lasting bool
 	// Void, if not empty, must be durable under the stream's epoch before
 	// Start. It never overlaps what raw holds.
 	Void coverage.Void
@@ -127,12 +129,12 @@ func initial(a sdk.Assignment, foreign bool) *sdk.Query {
 	return q
 }
 
-// Resolved completes a decision with the position that the source found. It is recorded
-// even if it skips nothing: after a restart the source might find a later one, and what
-// lies between would be lost without an alarm.
+// Resolved completes a decision with the position that the source found. Unless that is
+// lasting, it is recorded even if it skips nothing: after a restart the source might find
+// a later one, and what lies between would be lost without an alarm.
 func (d Decision) Resolved(position int64) Decision {
 	d.Position, d.Resolve = position, nil
-	if !d.CommitFirst {
+	if !d.CommitFirst && (position > 0 || !d.Lasting) {
 		d.Void = Begins(position)
 	}
 	return d

@@ -54,7 +54,9 @@ func (s *starter) decideOne(i int) offsetstore.Decision {
 	if offsetstore.Succeeds(s.names[i].Stream, s.keys[i]) { // another host has passed a cut meanwhile
 		own = sdk.NoPosition
 	}
-	return offsetstore.Decide(s.assigned[i], s.names[i].Stream, own, s.covered[i])
+	d := offsetstore.Decide(s.assigned[i], s.names[i].Stream, own, s.covered[i])
+	d.Lasting = s.cfg.SourceCaps.KeepsStart && d.Resolve != nil && d.Resolve.At == sdk.StartEarliest
+	return d
 }
 
 // recordSkipped makes the skipped positions durable before Start. Otherwise a crash

@@ -1433,7 +1433,9 @@ type Capabilities struct {
 	// Without the feature, offset_store and replayable together say so.
 	Windows bool `protobuf:"varint,40,opt,name=windows,proto3" json:"windows,omitempty"`
 	// With feature "roles". Absent: the host goes by settings named *_timeout.
-	AnswerTime    *AnswerTime `protobuf:"bytes,41,opt,name=answer_time,json=answerTime,proto3" json:"answer_time,omitempty"`
+	AnswerTime *AnswerTime `protobuf:"bytes,41,opt,name=answer_time,json=answerTime,proto3" json:"answer_time,omitempty"`
+	// Of a source: the earliest position of a stream never changes.
+	KeepsStart    bool `protobuf:"varint,42,opt,name=keeps_start,json=keepsStart,proto3" json:"keeps_start,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1669,6 +1671,13 @@ func (x *Capabilities) GetAnswerTime() *AnswerTime {
 		return x.AnswerTime
 	}
 	return nil
+}
+
+func (x *Capabilities) GetKeepsStart() bool {
+	if x != nil {
+		return x.KeepsStart
+	}
+	return false
 }
 
 // How long a sink that is in order may take to answer a batch.
@@ -8184,7 +8193,7 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x11ConfigureResponse\x128\n" +
 	"\fcapabilities\x18\x01 \x01(\v2\x14.twg.v1.CapabilitiesR\fcapabilities\x124\n" +
 	"\vdiagnostics\x18\x02 \x03(\v2\x12.twg.v1.DiagnosticR\vdiagnostics\x12\x1a\n" +
-	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\xda\a\n" +
+	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\xfb\a\n" +
 	"\fCapabilities\x122\n" +
 	"\bposition\x18\x01 \x01(\x0e2\x16.twg.v1.PositionRegimeR\bposition\x12&\n" +
 	"\x06origin\x18\x02 \x01(\x0e2\x0e.twg.v1.OriginR\x06origin\x12\x18\n" +
@@ -8222,7 +8231,9 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x05notes\x18  \x03(\tR\x05notes\x12\x18\n" +
 	"\awindows\x18( \x01(\bR\awindows\x123\n" +
 	"\vanswer_time\x18) \x01(\v2\x12.twg.v1.AnswerTimeR\n" +
-	"answerTime\"=\n" +
+	"answerTime\x12\x1f\n" +
+	"\vkeeps_start\x18* \x01(\bR\n" +
+	"keepsStart\"=\n" +
 	"\n" +
 	"AnswerTime\x12\x15\n" +
 	"\x06max_ms\x18\x01 \x01(\x03R\x05maxMs\x12\x18\n" +

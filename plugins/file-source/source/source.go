@@ -60,7 +60,7 @@ func (s *Source) Configure(settings sdk.Settings) (sdk.Capabilities, sdk.Diagnos
 		return sdk.Capabilities{}, diags
 	}
 	s.set.Store(&set)
-	caps := sdk.Capabilities{Position: sdk.PositionStore, Origin: sdk.OriginReplayable, Renames: true, Memory: set.memory()}
+	caps := sdk.Capabilities{Position: sdk.PositionStore, Origin: sdk.OriginReplayable, Renames: true, KeepsStart: true, Memory: set.memory()}
 	if set.OnBadFile == "skip" {
 		caps.GivesUp = []string{`on_bad_file = "skip": a damaged or unreadable file is left unread, with an error in the log.`}
 	}
