@@ -240,6 +240,22 @@ func TestRevocationPassesBatchesThatWait(t *testing.T) {
 	}
 }
 
+// A host that heard of it first would find nothing in flight, and drop the run at once.
+func TestRevocationStaysBehindBatchesThatTheHostTakes(t *testing.T) {
+	s, e := newScripted(), newEars()
+	taken := make(chan int, 1)
+	e.revoking = func(context.Context, []uint64, time.Time) error { taken <- len(e.batches); return nil }
+	r, ev := openScripted(t, s, e)
+	r.(sdk.CreditGranter).Grant(1 << 30)
+	for i := range 900 {
+		err := errors.Join(ev.Batch(t.Context(), batchOf(t, orders, int64(i), 1, 10)),
+			ev.Revoking(t.Context(), []uint64{uint64(i + 1)}, time.Now().Add(time.Minute)))
+		if n := receive(t, taken, "revocation"); err != nil || n != i+1 {
+			t.Fatalf("the host had %d of %d batches; error %v", n, i+1, err)
+		}
+	}
+}
+
 func TestRevokingEndsAtItsDeadline(t *testing.T) {
 	s, e := newScripted(), newEars()
 	e.revoking = func(ctx context.Context, _ []uint64, _ time.Time) error { <-ctx.Done(); return ctx.Err() }

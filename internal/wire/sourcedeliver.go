@@ -79,9 +79,14 @@ func (s *sourceSession) revoking(m *twgpb.Revoking) error {
 	runs := m.GetRuns()
 	deadline := time.Now().Add(time.Duration(max(m.GetDeadlineMs(), 0)) * time.Millisecond)
 	v := s.revoke.begin(runs)
+	taken := make(chan struct{})
+	if err := s.data.put(func(context.Context) error { close(taken); return nil }); err != nil {
+		return err
+	}
 	return s.control.put(func(context.Context) error {
 		s.run(func() error {
 			defer s.revoke.end(v)
+			s.awaitBatches(taken, deadline)
 			if err := s.ev.Revoking(s.ctx, runs, deadline); err != nil {
 				return nil // the source goes on at the deadline
 			}
@@ -92,6 +97,19 @@ func (s *sourceSession) revoking(m *twgpb.Revoking) error {
 		})
 		return nil
 	})
+}
+
+// batchPatience is how long a revocation stays behind batches that the host does not take.
+const batchPatience = time.Second
+
+// awaitBatches lets the host take what the source sent before a revocation. Otherwise it
+// would drop the runs without making that durable.
+func (s *sourceSession) awaitBatches(taken <-chan struct{}, deadline time.Time) {
+	select {
+	case <-taken:
+	case <-time.After(min(batchPatience, time.Until(deadline)/2)):
+	case <-s.ctx.Done():
+	}
 }
 
 var _ sdk.CreditGranter = (*sourceSession)(nil)
