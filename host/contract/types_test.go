@@ -41,6 +41,7 @@ var valuesByColumn = map[string]string{
 		-0.0 -> -0
 		9007199254740993 -> !rounded
 		9007199254740993.0 -> !rounded
+		10000000000000001.0 -> !rounded
 		12345678901234567000 -> 12345678901234567000
 		1e999 -> !out of range
 		1e-999 -> !out of range
@@ -169,8 +170,13 @@ func TestNumbersAgreeWithBigArithmetic(t *testing.T) {
 		if got := convertOne(fmt.Sprintf("decimal(38,%d)", scale), text); fits && got != want || !fits && got[0] != '!' {
 			t.Fatalf("decimal: got %s, want %s (fits: %t)", got, want, fits)
 		}
-		if got := convertOne("float64", text); must(strconv.ParseFloat(got, 64)) != must(strconv.ParseFloat(text, 64)) {
-			t.Fatalf("float: got %s", got)
+		got := convertOne("float64", text)
+		nearest, exact := r.Float64()
+		if r.IsInt() && !exact && strings.Contains(got, "would be rounded") {
+			return // only fractions may be rounded
+		}
+		if f, err := strconv.ParseFloat(got, 64); err != nil || f != nearest {
+			t.Fatalf("float: got %s, want %g", got, nearest)
 		}
 	})
 }
