@@ -13,7 +13,7 @@ import (
 
 func TestConfigure(t *testing.T) {
 	caps, diags := New(nil).Configure(sdk.NewSettings([]byte(`{"cluster":"c","path":"/nowhere"}`)))
-	if len(diags) > 0 || caps.Position != sdk.PositionStore || caps.Origin != sdk.OriginReplayable {
+	if len(diags) > 0 || caps.Position != sdk.PositionStore || caps.Origin != sdk.OriginReplayable || !caps.KeepsStart {
 		t.Errorf("%+v, %v", caps, diags)
 	}
 }

@@ -14,7 +14,7 @@ import (
 func TestConfigure(t *testing.T) {
 	for resume, origin := range map[bool]sdk.Origin{false: sdk.OriginNonReplayable, true: sdk.OriginResumable} {
 		caps, diags := New(nil).Configure(sdk.NewSettings(fmt.Appendf(nil, `{"cluster":"c","stream":"s","listen":"127.0.0.1:1","resume":%t}`, resume)))
-		if len(diags) > 0 || caps.Position != sdk.PositionStore || caps.Origin != origin {
+		if len(diags) > 0 || caps.Position != sdk.PositionStore || caps.Origin != origin || !caps.KeepsStart {
 			t.Errorf("resume %t: %+v, %v", resume, caps, diags)
 		}
 	}
