@@ -5,7 +5,6 @@ import (
 	"errors"
 	"os"
 	"slices"
-	"strings"
 
 	"github.com/twg-io/twg/plugins/file-source/content"
 	"github.com/twg-io/twg/sdk"
@@ -75,7 +74,7 @@ func (p *pass) findCopy(ctx context.Context, tn *turn) (in *content.Reader) {
 	if info, err := os.Stat(tn.path); err != nil || seenAs(info).inode != p.table.snapshot(tn.file).known.inode {
 		return nil // it was renamed or deleted, not cut
 	}
-	found := slices.DeleteFunc(p.rotationsOf(tn.path, listings{}), func(c rotation) bool { return c.mtime.Before(tn.modified) })
+	found := slices.DeleteFunc(p.rotationsOf(tn.path, listings{}), func(c rotation) bool { return c.size == 0 || c.mtime.Before(tn.modified) })
 	var chosen rotation
 	var doubtful []string
 	found = withoutArchives(found)
@@ -112,7 +111,7 @@ func (p *pass) openCopy(ctx context.Context, tn *turn, c rotation) *content.Read
 		return nil
 	}
 	head, _, _ := readHead(in, p.layout.headLines()) // a damaged one has another hash
-	if strings.HasSuffix(tn.file.stream.Incarnation, hashOf(head)) && in.IsCopy(ctx, tn.witness) {
+	if hashOf(head) == headOf(tn.file.stream) && in.IsCopy(ctx, tn.witness) {
 		return in
 	}
 	in.Close()

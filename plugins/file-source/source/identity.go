@@ -6,9 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 	"time"
 
 	"github.com/twg-io/twg/plugins/file-source/content"
+	"github.com/twg-io/twg/sdk"
 )
 
 // maxHead bounds the part of the first lines that identifies a file.
@@ -44,12 +46,35 @@ func incarnationOf(in *content.Reader, lines int, complete bool) (string, error)
 	if !whole && !(complete && len(head) > 0) {
 		return "", nil
 	}
-	inode, born, err := birth(in.File())
+	own, err := originOf(in.File())
 	if err != nil {
 		return "", err
 	}
-	return fmt.Sprintf("%x-%x-%s", inode, born, hashOf(head)), nil
+	return own.incarnation(hashOf(head)), nil
 }
+
+// origin is a file's inode and when it was made, in nanoseconds; 0 where the file
+// system does not tell.
+type origin struct {
+	inode uint64
+	born  int64
+}
+
+func originAt(path string) (origin, error) {
+	f, err := content.OpenFile(path)
+	if err != nil {
+		return origin{}, err
+	}
+	defer f.Close()
+	return originOf(f)
+}
+
+func (o origin) incarnation(head string) string {
+	return fmt.Sprintf("%x-%x-%s", o.inode, o.born, head)
+}
+
+// headOf is the hash of a stream's first lines.
+func headOf(s sdk.Stream) string { return s.Incarnation[strings.LastIndex(s.Incarnation, "-")+1:] }
 
 func hashOf(head []byte) string {
 	sum := sha256.Sum256(head)

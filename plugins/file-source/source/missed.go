@@ -17,16 +17,22 @@ type lineage struct {
 
 type ancestor struct {
 	rotation
-	file   *file // nil: compressed, not readable or not recent
-	passed bool  // its stream was ended unread
+	file *file // nil: compressed, not readable or not recent
+	// original is the stream that it continues if it is a copy; nil: it is none.
+	original *file
+	passed   bool // its stream was ended unread
 }
 
-func (a ancestor) begun() bool { return a.file != nil && a.file.begun }
+func (a ancestor) has(such func(*file) bool) bool {
+	return a.file != nil && such(a.file) || a.original != nil && such(a.original)
+}
+
+func (a ancestor) begun() bool { return a.has(func(f *file) bool { return f.begun }) }
 
 // missed reports whether a was written after a rotation that the sink has begun,
-// and is no copy.
+// and is no copy of another.
 func (l *lineage) missed(a ancestor) bool {
-	return a.file != nil && !l.mayBeCopy(a.file) && l.followsBegun(a)
+	return a.file != nil && !a.begun() && !l.mayBeCopy(a) && l.followsBegun(a)
 }
 
 func (l *lineage) followsBegun(a ancestor) bool {
@@ -34,14 +40,12 @@ func (l *lineage) followsBegun(a ancestor) bool {
 	return slices.ContainsFunc(recent, func(o ancestor) bool { return o.begun() && a.mayFollow(o.rotation) })
 }
 
-func (l *lineage) mayBeCopy(f *file) bool {
-	head := f.stream.Incarnation[strings.LastIndex(f.stream.Incarnation, "-")+1:]
-	return l.has(func(o *file) bool { return o != f && strings.HasSuffix(o.stream.Incarnation, head) })
+func (l *lineage) mayBeCopy(a ancestor) bool {
+	return l.has(func(o *file) bool { return o != a.file && o != a.original && headOf(o.stream) == headOf(a.file.stream) })
 }
 
 func (l *lineage) has(such func(*file) bool) bool {
-	return l.live != nil && such(l.live) ||
-		slices.ContainsFunc(l.past, func(a ancestor) bool { return a.file != nil && such(a.file) })
+	return l.live != nil && such(l.live) || slices.ContainsFunc(l.past, func(a ancestor) bool { return a.has(such) })
 }
 
 // doubtful lists the rotations that are not read although the sink may lack them.
@@ -62,14 +66,14 @@ func (l *lineage) doubtful() (paths []string) {
 // It waits for the starts of the older ones, which were announced before it.
 func (t *table) passesOver(ctx context.Context, tn *turn) (over bool, err error) {
 	l := tn.unbegunOf
-	if l == nil {
-		return false, nil
+	if l == nil || tn.copy != "" { // a copy that was not begun is read as itself, if at all
+		return l != nil, nil
 	}
-	i := slices.IndexFunc(l.past, func(a ancestor) bool { return a.file == tn.file })
 	err = t.await(ctx, func() bool {
 		if l.has(func(f *file) bool { return f.fresh }) {
 			return false
 		}
+		i := slices.IndexFunc(l.past, func(a ancestor) bool { return a.file == tn.file })
 		over = !l.missed(l.past[i])
 		l.past[i].passed = over
 		return true
@@ -113,9 +117,11 @@ func (t *table) addLineage(l *lineage) {
 	t.locked(func() {
 		t.lineages = append(t.lineages, l)
 		for _, a := range l.past {
-			if a.file != nil && a.file.rotatedOf == l && t.streams[a.file.stream] == nil {
-				t.streams[a.file.stream] = a.file
-				t.wait(a.file)
+			for _, f := range []*file{a.original, a.file} {
+				if f != nil && f.rotatedOf == l && t.streams[f.stream] == nil {
+					t.streams[f.stream] = f
+					t.wait(f)
+				}
 			}
 		}
 	})

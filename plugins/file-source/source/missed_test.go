@@ -100,7 +100,7 @@ func TestCutOftenWhileNotRunning(t *testing.T) {
 		"three times":        {[]string{"top later", "top middle", "top one last"}, "top new", "last", "12"},
 		"the first is gone":  {[]string{"top middle"}, "top new", "", "1"},
 		"copies begin alike": {[]string{"top one middle", "top one last"}, "top new", "middle", "2"},
-		"other first lines":  {[]string{"middle", "top one last"}, "new", "", "12"},
+		"other first lines":  {[]string{"middle", "top one last"}, "new", "last middle", ""},
 	} {
 		scene(t, name, func(t *testing.T, h *host, dir string) {
 			write := func(name, words string) { put(t, dir, name, strings.ReplaceAll(words, " ", "\n")+"\n") }

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"errors"
 	"io/fs"
 	"os"
@@ -181,7 +182,7 @@ func (s *scanner) holds(path string, f *file) bool {
 	if errors.Is(err, content.ErrCorrupt) || errors.Is(err, content.ErrCut) {
 		return false // it is compressed with something else, or not
 	}
-	return err != nil || incarnation == f.stream.Incarnation
+	return err != nil || incarnation == cmp.Or(f.copy, f.stream.Incarnation)
 }
 
 // inodesOf are the regular files of a directory.

@@ -60,7 +60,6 @@ func (r *reader) Start(ctx context.Context, starts []sdk.Start) error {
 			return sdk.Errorf(sdk.KindFatal, "start "+s.Stream.String(), "%d is not a position", s.Position)
 		}
 	}
-	defer r.warnOfMissed()
 	defer r.warnOfMissed() // a short run ends before the next look
 	return r.table.start(ctx, starts)
 }

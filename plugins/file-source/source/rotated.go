@@ -62,7 +62,7 @@ func (l listings) after(dir, name string) []os.DirEntry {
 }
 
 // rotationsOf returns a file's rotations, the one written last first. It leaves out
-// empty ones, and those that the pattern matches: they are read anyway.
+// those that the pattern matches: they are read anyway.
 func (r *reader) rotationsOf(path string, dirs listings) (found []rotation) {
 	path = behindLink(path)
 	for _, e := range dirs.after(filepath.Dir(path), filepath.Base(path)) {
@@ -73,7 +73,7 @@ func (r *reader) rotationsOf(path string, dirs listings) (found []rotation) {
 		if suffix == "" || !rotationSuffix.MatchString(suffix) || r.root.matches(path+suffix) {
 			continue
 		}
-		if info, err := e.Info(); err == nil && info.Mode().IsRegular() && info.Size() > 0 {
+		if info, err := e.Info(); err == nil && info.Mode().IsRegular() {
 			found = append(found, rotation{path + suffix, rotationSuffix.FindStringSubmatch(suffix)[1], seenAs(info)})
 		}
 	}
@@ -104,19 +104,29 @@ func (s *scanner) resumeRotated() {
 			continue
 		}
 		p.resumed = true
-		l := &lineage{name: name, live: p.file}
-		for i, old := range slices.Backward(s.rotationsOf(s.root.join(name), dirs)) {
-			a := ancestor{rotation: old}
-			if i < recentRotations {
-				a.file = s.rotatedFile(l, old)
-			}
-			l.past = append(l.past, a)
-		}
-		if len(l.past) > 0 {
-			s.table.addLineage(l)
+		if all := s.rotationsOf(s.root.join(name), dirs); len(all) > 0 {
+			s.table.addLineage(s.lineageOf(p, all))
 		}
 	}
 	s.warnOfMissed()
+}
+
+func (s *scanner) lineageOf(p *place, newestFirst []rotation) *lineage {
+	l := &lineage{name: p.name, live: p.file}
+	asked := 0 // of all rotations, as an empty one may have been the log
+	for i, old := range newestFirst {
+		if old.size == 0 {
+			continue
+		}
+		a := ancestor{rotation: old}
+		if len(l.past) < recentRotations {
+			a.file, asked = s.rotatedFile(l, old), i+1
+		}
+		l.past = append(l.past, a)
+	}
+	slices.Reverse(l.past)
+	s.addOriginals(l, copiedFrom(s.root.join(p.name), newestFirst[:asked]))
+	return l
 }
 
 // rotatedFile is nil for a rotation that cannot be resumed.

@@ -80,11 +80,13 @@ func (p *pass) turn(ctx context.Context, tn *turn) (more bool, err error) {
 	} else if errors.Is(err, errTooLong) {
 		err = cmp.Or(p.out.flush(ctx), err)
 	}
-	switch {
+	switch cut := errors.Is(err, errCut) || errors.Is(err, content.ErrShort); {
 	case errors.Is(err, fs.ErrNotExist), errors.Is(err, errReplaced):
 		p.readCopy(ctx, tn)
 		return false, p.stray(ctx, tn)
-	case errors.Is(err, errCut), errors.Is(err, content.ErrShort):
+	case cut && tn.copy != "":
+		return false, p.passCopy(ctx, tn)
+	case cut:
 		p.readCopy(ctx, tn)
 		p.beginAnew(tn)
 		return false, nil
@@ -155,7 +157,7 @@ func (p *pass) recognize(in *content.Reader, tn *turn) (int64, error) {
 		return 0, errReplaced
 	case err != nil:
 		return 0, notReadable(tn.path, tn.from, err)
-	case incarnation != tn.file.stream.Incarnation:
+	case incarnation != cmp.Or(tn.copy, tn.file.stream.Incarnation):
 		return 0, errReplaced
 	}
 	if err := uncut(in, tn); err != nil {

@@ -42,6 +42,8 @@ type file struct {
 	// rotatedOf is set if it was found under a rotated name: it is read only if it
 	// was begun or missed.
 	rotatedOf *lineage
+	// copy is the incarnation of the file at path, if that is a copy of this one.
+	copy string
 	// begun: at a start, the sink held a part of it or had it begin anew, as twg reset does.
 	begun bool
 	// placeholder: it stands for a file with nothing to read, and its stream ends at once.
@@ -195,7 +197,7 @@ func (t *table) changedAt(f *file, path string, s seen) {
 	t.locked(func() {
 		f.path, f.seen, f.since = path, s, time.Now()
 		f.strayed, f.last, f.gone, f.ended, f.suspect = false, false, false, false, false
-		f.pin, f.final, f.rotatedOf = nil, false, nil
+		f.pin, f.final, f.rotatedOf, f.copy = nil, false, nil, ""
 		t.streams[f.stream] = f // it may have been forgotten just now
 		t.offer(f)
 	})

@@ -24,6 +24,7 @@ type turn struct {
 
 	// These are the file's, as the turn found them.
 	name                   sdk.Stream
+	copy                   string
 	pin                    *os.File
 	witness                content.Witness
 	modified               time.Time // when it was last known to be itself
@@ -36,7 +37,7 @@ type turn struct {
 func turnOf(f *file) *turn {
 	return &turn{
 		file: f, run: f.run, from: f.next, path: f.path, since: f.since, first: !f.caught,
-		name: f.name, pin: f.pin, witness: f.witness, modified: f.known.mtime,
+		name: f.name, copy: f.copy, pin: f.pin, witness: f.witness, modified: f.known.mtime,
 		last: f.last, gone: f.gone || f.placeholder, unbegunOf: f.unbegunOf(), final: f.final, cut: f.cut, done: make(chan struct{}),
 	}
 }

@@ -1,0 +1,147 @@
+package source
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+)
+
+// rotatedLog is a.log under logrotate, and every line that was written to it.
+type rotatedLog struct {
+	t       *testing.T
+	h       *host
+	dir     string
+	lines   []string
+	rotated int
+	running bool
+}
+
+// play takes steps by their letters: a line is Written, the log is Renamed or
+// Copied and truncated, and twg is started (+) or stopped (-).
+func (l *rotatedLog) play(steps string) {
+	for _, step := range steps {
+		map[rune]func(){'W': l.write, 'R': l.rename, 'C': l.copyTruncate, '+': l.start, '-': l.stop}[step]()
+		if l.running {
+			l.h.has(l.lines...)
+		}
+	}
+}
+
+func (l *rotatedLog) start() { l.h.open(l.dir, logs); l.running = true }
+func (l *rotatedLog) stop()  { l.h.close(); l.running = false }
+
+func (l *rotatedLog) write() {
+	l.lines = append(l.lines, fmt.Sprint("line-", len(l.lines)))
+	add(l.t, filepath.Join(l.dir, "a.log"), l.lines[len(l.lines)-1]+"\n")
+}
+
+func (l *rotatedLog) rename() {
+	l.rotate(func() { move(l.t, l.dir, "a.log", "a.log.1") })
+}
+
+func (l *rotatedLog) copyTruncate() {
+	text, err := os.ReadFile(filepath.Join(l.dir, "a.log"))
+	must(l.t, err)
+	l.rotate(func() { put(l.t, l.dir, "a.log.1", string(text)) })
+}
+
+func (l *rotatedLog) rotate(keep func()) {
+	for i := l.rotated; i > 0; i-- {
+		move(l.t, l.dir, fmt.Sprint("a.log.", i), fmt.Sprint("a.log.", i+1))
+	}
+	nextTick(l.t)
+	keep()
+	l.rotated++
+	touch(l.t, l.dir, "a.log.1", 1<<31+l.rotated) // in order, and not before the log's own time
+	put(l.t, l.dir, "a.log", "")
+}
+
+// nextTick returns once the file system's clock has moved on.
+func nextTick(t *testing.T) {
+	dir := t.TempDir()
+	now := func() time.Time {
+		info, err := os.Stat(put(t, dir, "probe", "x"))
+		must(t, errors.Join(err, os.Remove(dir+"/probe")))
+		return info.ModTime()
+	}
+	for first := now(); now().Equal(first); {
+		runtime.Gosched()
+	}
+}
+
+func playRotations(t *testing.T, name, steps string) {
+	scene(t, name, func(t *testing.T, h *host, dir string) {
+		put(t, dir, "a.log", "")
+		(&rotatedLog{t: t, h: h, dir: dir}).play(steps)
+		if contains(h.said(), "rotated files are not read") {
+			t.Errorf("a warning although nothing is missing:\n%s", h.said())
+		}
+	})
+}
+
+func TestCopiesOfALogAreReadOnce(t *testing.T) {
+	for name, steps := range map[string]string{
+		"cut while not running":            "W+-WCW+-+",
+		"and still empty":                  "W+-WC+W-+",
+		"three times":                      "W+-WCWCWCW+-+",
+		"and renamed":                      "W+-WCWRW+-+",
+		"renamed, then cut while running":  "W+RWCW-+",
+		"and renamed while not running":    "W+RWCW-WRW+-+",
+		"and renamed empty":                "W+RWCR-W+-+",
+		"cut while running and afterwards": "W+CW-WCW+-+",
+	} {
+		playRotations(t, name, steps)
+	}
+}
+
+func TestAnyRotationsGiveEveryLineOnce(t *testing.T) {
+	for seed := range uint64(40) {
+		rnd, steps := rand.New(rand.NewPCG(seed, 5)), "W+"
+		for i := range 12 {
+			for range rnd.IntN(3) {
+				steps += []string{"W", "WR", "WC", "WC", "R", "C"}[rnd.IntN(6)]
+			}
+			steps += []string{"-", "+"}[i%2]
+		}
+		playRotations(t, steps, steps)
+	}
+}
+
+func TestCopyThatIsNotWhatWasDelivered(t *testing.T) {
+	for name, text := range map[string]string{
+		"twg had read further": "one\n",
+		"another content":      "one\nsix\nlast\n",
+	} {
+		scene(t, name, func(t *testing.T, h *host, dir string) {
+			put(t, dir, "a.log", "one\ntwo\n")
+			h.open(dir, logs).has("one", "two")
+			h.close()
+			copied := put(t, dir, "a.log.1", text)
+			put(t, dir, "a.log", "new\n")
+			h.open(dir, logs).has("one", "two", "new")
+			if !contains(h.said(), copied) {
+				t.Errorf("no warning names the copy:\n%s", h.said())
+			}
+		})
+	}
+}
+
+func TestLogBeginsAgainLikeItsCopy(t *testing.T) {
+	scene(t, "while the copy is not durable", func(t *testing.T, h *host, dir string) {
+		put(t, dir, "a.log", "top\none\n")
+		h.open(dir, logs).has("top", "one")
+		h.close()
+		put(t, dir, "a.log.1", "top\none\nunended")
+		path := put(t, dir, "a.log", "")
+		h.holding = true
+		h.open(dir, logs).has("top", "one", "unended")
+		add(t, path, "top\nnew\n")
+		h.has(strings.Fields("top one unended top new")...)
+	})
+}
