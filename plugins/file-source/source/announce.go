@@ -29,6 +29,8 @@ func (r *reader) announce(ctx context.Context) {
 		streams, leaving, err := r.table.next(ctx, r.mostHeld)
 		if err == nil && len(leaving) > 0 {
 			err = r.giveUp(ctx, leaving)
+		}
+		if 0 < len(leaving) && len(leaving) < announceAtOnce {
 			rest(ctx, gather)
 		}
 		if err == nil && len(streams) > 0 {
@@ -77,6 +79,9 @@ func (r *reader) giveUp(ctx context.Context, runs []uint64) error {
 // held, or runs to give up.
 func (t *table) next(ctx context.Context, most int) (streams []sdk.Stream, leaving []uint64, err error) {
 	err = t.await(ctx, func() bool {
+		if t.listing && len(t.waiting) < announceAtOnce {
+			return false // each announcement costs the sink a commit
+		}
 		room := most - len(t.held)
 		leaving = t.leave(len(t.waiting) > 0 && room <= 0)
 		for len(t.waiting) > 0 && len(streams) < min(room, announceAtOnce) {

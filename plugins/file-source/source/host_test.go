@@ -35,6 +35,8 @@ type host struct {
 	// holding: nothing is called durable.
 	holding bool
 	most    int // streams at a time
+	// announcements are the sizes of those so far.
+	announcements []int
 	// mostHeld is how many streams the source lets the host carry; 0: as always.
 	mostHeld int
 	// readDir is how the source lists directories; nil: as always.
@@ -270,7 +272,7 @@ func (h *host) Assigned(_ context.Context, as []sdk.Assignment) error {
 		starts = append(starts, h.begin(a.Stream))
 	}
 	reader := h.reader
-	h.most = max(h.most, len(h.runs))
+	h.most, h.announcements = max(h.most, len(h.runs)), append(h.announcements, len(as))
 	h.mu.Unlock()
 	go func() {
 		if reader == nil { // Open has not returned yet

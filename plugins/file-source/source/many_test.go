@@ -3,7 +3,9 @@ package source
 import (
 	"fmt"
 	"os"
+	"slices"
 	"testing"
+	"testing/synctest"
 )
 
 // TestManyFiles: the host carries a bounded number of streams at a time, files
@@ -65,6 +67,26 @@ func TestNothingDurable(t *testing.T) {
 	h.mu.Unlock()
 	h.commitAll()
 	h.until("all files", func() bool { return len(h.store) == files })
+}
+
+func TestFilesOfOneLookAreAnnouncedTogether(t *testing.T) {
+	scene(t, "although it is slow", func(t *testing.T, h *host, dir string) {
+		var want []string
+		for i := range announceAtOnce + 10 {
+			want = append(want, fmt.Sprint(i))
+			put(t, dir, fmt.Sprintf("%d/%d.log", i%10, i), fmt.Sprintln(i))
+		}
+		h.readDir = func(dir string) ([]os.DirEntry, error) {
+			synctest.Wait()
+			return os.ReadDir(dir)
+		}
+		h.open(dir, `,"pattern":"**","follow":false`)
+		h.until("catching up", h.caughtUp)
+		h.has(want...)
+		if !slices.Equal(h.announcements, []int{announceAtOnce, 10}) {
+			t.Errorf("announced %v", h.announcements)
+		}
+	})
 }
 
 // TestTooManyFiles names the limit.

@@ -136,6 +136,8 @@ func (s *scanner) once(ctx context.Context) error {
 // list walks the directory. One that has gone after the start is an empty one, so
 // that the files that it held are read to their end.
 func (s *scanner) list(ctx context.Context) error {
+	s.table.list(true)
+	defer s.table.list(false)
 	switch err := s.bear(s, s.root.walk(ctx, s)); {
 	case errors.Is(err, errLater):
 		s.unfinished = true

@@ -109,6 +109,8 @@ type table struct {
 	lineages []*lineage
 	// looking: the first look at the directory is not over.
 	looking bool
+	// listing: the directory is being walked, so more files may be about to wait.
+	listing bool
 	// hadAll: the host has once had all that there was. named are the last lines
 	// that the log has named before, by path: how long they are.
 	hadAll bool
@@ -173,6 +175,9 @@ func (t *table) wait(f *file) {
 	f.state, f.dirty = waiting, false
 	t.waiting = append(t.waiting, f)
 }
+
+// list says that a walk of the directory begins or is over.
+func (t *table) list(listing bool) { t.locked(func() { t.listing = listing }) }
 
 // looked says that the first look at the directory is over.
 func (t *table) looked() { t.locked(func() { t.looking = false }) }
