@@ -41,7 +41,7 @@ func TestLoginFilesAreReadAgain(t *testing.T) {
 	s := start(t, nil)
 	admin, err := connect(t, s.DSN(""))
 	must(t, err)
-	_, err = admin.Exec(t.Context(), "create role anna login password 'new'")
+	_, err = admin.Exec(t.Context(), "set password_encryption = 'scram-sha-256'; create role anna login password 'new'")
 	must(t, err)
 	must(t, s.WriteFile("pg_hba.conf", []byte("host all twg all trust\nhostssl all anna all scram-sha-256 clientcert=verify-ca\n")))
 	must(t, s.WriteFile("postgresql.auto.conf", []byte("ssl = on\nssl_key_file = 'server.crt'\nssl_ca_file = 'clients.crt'\n")))
