@@ -18,14 +18,16 @@ kills_append() { faults -kills 100 -topology typed -mode append -rate 400; }
 kills_upsert() { faults -kills 100 -topology typed -mode upsert -hosts 2 -rate 400; }
 kills_typed_secondaries() { faults -kills 100 -topology raw-first -mode upsert -rate 300; }
 kills_lanes() { faults -kills 200 -topology lanes -rate 150; }
+kills_racing() { faults -kills 20 -topology lanes -rate 100 -race; }
 # Tests with the tag "soak" have names that begin with TestSoak.
 slow_tests() { go test -tags services,soak -timeout 30m -run '^TestSoak' $(git grep -lE '^//go:build .*soak' -- '*.go' | xargs dirname | sort -u | sed 's|^|./|'); }
-race() { go test -race -short ./host/contract ./host/contract/{registry,sample,schemas}; }
+race() { go test -race -tags services -timeout 30m ./plugins/... ./cmd/twg/... ./host/contract/...; }
 world() { GOGC=400 go test ./host/pipeline -run 'World$' -steps 1000000 -seed "${SEED:-0}" -timeout 60m; }
 mutants() { test/mutants.sh all; }
 
 test/setup.sh chromium
 step kills_lanes
+step race
 step slow_tests
 step kills_zerobus
 step kills_named
@@ -38,6 +40,6 @@ step kills_raw_first
 step kills_upsert
 step kills_append
 step kills
-step race
+step kills_racing
 finish
 printf '\nAll of it passed, in %s s.\n' "$SECONDS"

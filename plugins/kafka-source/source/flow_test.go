@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -221,9 +222,9 @@ func TestCreditBoundsPrefetch(t *testing.T) {
 		b.fill("t", p, 0, 4000)
 	}
 	const credit = 256 << 10
-	var most int32
+	var most atomic.Int32 // only the broker's one goroutine writes it
 	b.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}, Observe: true, Count: -1, When: func(r kmsg.Request) bool {
-		most = max(most, r.(*kmsg.FetchRequest).MaxBytes)
+		most.Store(max(most.Load(), r.(*kmsg.FetchRequest).MaxBytes))
 		return true
 	}})
 	h := newHost(t)
@@ -236,8 +237,8 @@ func TestCreditBoundsPrefetch(t *testing.T) {
 	}
 	h.reader.Close(t.Context())
 	b.Close()
-	if most > credit {
-		t.Errorf("a fetch asked for %d bytes with a credit of %d", most, credit)
+	if most.Load() > credit {
+		t.Errorf("a fetch asked for %d bytes with a credit of %d", most.Load(), credit)
 	}
 }
 
