@@ -84,9 +84,10 @@ func (t *table) next(ctx context.Context, most int) (streams []sdk.Stream, leavi
 		}
 		room := most - len(t.held)
 		leaving = t.leave(len(t.waiting) > 0 && room <= 0)
-		for len(t.waiting) > 0 && len(streams) < min(room, announceAtOnce) {
+		// The two streams of a copy stay together, since each waits for the other's start.
+		for half := false; len(t.waiting) > 0 && (half || len(streams) < min(room, announceAtOnce)); {
 			f := t.waiting[0]
-			t.waiting = t.waiting[1:]
+			t.waiting, half = t.waiting[1:], f.copy != ""
 			if f.gone {
 				f.state = resting
 				t.forget(f)

@@ -12,49 +12,69 @@ import (
 // knows them by the log's inode. So a rotation that may be a copy is announced under
 // that identity too, and read as the rest of that stream if the sink has begun it.
 
-// copiedFrom returns, for each of a log's rotations, the file that was the log when the
-// rotation was made, if it is a copy. A copy is younger than the log, while a
-// renamed file is older, and was the log before.
-func copiedFrom(path string, newestFirst []rotation) map[string]origin {
-	sources := map[string]origin{}
-	log, err := originAt(path)
-	if err != nil {
-		return nil // it has gone just now
-	}
-	for _, old := range newestFirst {
-		switch own, err := originAt(old.path); {
-		case err != nil, content.Compressed(old.path):
-		case own.born < log.born:
-			log = own
-		default:
-			sources[old.path] = log
-		}
-	}
-	return sources
-}
-
 // addOriginals finds the streams that a lineage's rotations continue if they are copies.
 // Of copies that begin alike, only the newest can.
-func (s *scanner) addOriginals(l *lineage, sources map[string]origin) {
-	for i, a := range slices.Backward(l.past) {
-		from, ok := sources[a.path]
-		if !ok || a.file == nil || a.file.rotatedOf != l {
+func (s *scanner) addOriginals(l *lineage, newestFirst []rotation) {
+	live, err := originAt(s.root.join(l.name))
+	if err != nil {
+		return // it has gone just now
+	}
+	var newer []origin
+	for _, old := range newestFirst {
+		own, err := originAt(old.path)
+		if err != nil || content.Compressed(old.path) {
 			continue
 		}
-		id := s.stream(l.name, from.incarnation(headOf(a.file.stream)))
-		if s.table.of(id) == nil && !l.has(func(f *file) bool { return f.stream == id }) {
-			l.past[i].original = &file{
-				stream: id, copy: a.file.stream.Incarnation, state: resting, as: l.name, path: a.path,
-				seen: a.seen, known: a.seen, since: time.Now(), last: true, final: true, rotatedOf: l,
-			}
+		i := slices.IndexFunc(l.past, func(a ancestor) bool { return a.path == old.path })
+		if log, ok := logAt(own.born, live, newer); ok && i >= 0 {
+			l.past[i].original, l.past[i].copied = s.original(l, l.past[i], log), own.born > live.born
 		}
+		newer = append(newer, own)
 	}
 }
 
-// passCopy ends a stream whose copy lacks what was delivered. Either twg has read the
-// log further than the copy goes, or it is a copy of something else.
+// logAt is the file that was the log when a rotation was made: the live one, or else a
+// newer rotation. If none is that old, the rotation is no copy, but was the log itself.
+func logAt(born int64, live origin, newer []origin) (log origin, ok bool) {
+	if live.born <= born {
+		return live, true
+	}
+	for _, o := range newer {
+		if o.born <= born && o.born >= log.born {
+			log, ok = o, true
+		}
+	}
+	return log, ok
+}
+
+// original is nil if another file is read as that stream.
+func (s *scanner) original(l *lineage, a ancestor, log origin) *file {
+	if a.file == nil || a.file.rotatedOf != l {
+		return nil
+	}
+	id := s.stream(l.name, log.incarnation(headOf(a.file.stream)))
+	if s.table.of(id) != nil || l.has(func(f *file) bool { return f.stream == id }) {
+		return nil
+	}
+	return &file{
+		stream: id, copy: a.file.stream.Incarnation, state: resting, as: l.name, path: a.path,
+		seen: a.seen, known: a.seen, since: time.Now(), last: true, final: true, rotatedOf: l,
+	}
+}
+
+// passCopy ends a stream whose copy lacks what was delivered. It is usual that twg has
+// read a busy log further than its copy goes. Anything else is a copy of other lines.
 func (p *pass) passCopy(ctx context.Context, tn *turn) error {
 	p.discard(tn)
-	p.warnOfUnread(tn.file.as, []string{tn.path})
+	if !p.table.isMerelyShort(tn) {
+		p.warnOfUnread(tn.file.as, []string{tn.path})
+	}
 	return p.end(ctx, tn)
+}
+
+func (t *table) isMerelyShort(tn *turn) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	a := tn.rotatedOf.ancestorOf(tn.file)
+	return a.size < tn.from && !tn.rotatedOf.mayBeCopy(*a)
 }

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/twg-io/twg/sdk"
 )
 
 // rotatedLog is a.log under logrotate, and every line that was written to it.
@@ -23,10 +25,11 @@ type rotatedLog struct {
 }
 
 // play takes steps by their letters: a line is Written, the log is Renamed or
-// Copied and truncated, and twg is started (+) or stopped (-).
+// Copied and truncated, and twg is started (+) or stopped (-). X replaces the log, and
+// L is a late line for the oldest rotation.
 func (l *rotatedLog) play(steps string) {
 	for _, step := range steps {
-		map[rune]func(){'W': l.write, 'R': l.rename, 'C': l.copyTruncate, '+': l.start, '-': l.stop}[step]()
+		map[rune]func(){'W': l.write, 'R': l.rename, 'C': l.copyTruncate, '+': l.start, '-': l.stop, 'X': l.replace, 'L': l.writeLate}[step]()
 		if l.running {
 			l.h.has(l.lines...)
 		}
@@ -36,9 +39,23 @@ func (l *rotatedLog) play(steps string) {
 func (l *rotatedLog) start() { l.h.open(l.dir, logs); l.running = true }
 func (l *rotatedLog) stop()  { l.h.close(); l.running = false }
 
-func (l *rotatedLog) write() {
+func (l *rotatedLog) write() { l.writeTo("a.log") }
+
+func (l *rotatedLog) writeLate() {
+	oldest := fmt.Sprint("a.log.", l.rotated)
+	l.writeTo(oldest)
+	touch(l.t, l.dir, oldest, 1<<32)
+}
+
+func (l *rotatedLog) writeTo(name string) {
 	l.lines = append(l.lines, fmt.Sprint("line-", len(l.lines)))
-	add(l.t, filepath.Join(l.dir, "a.log"), l.lines[len(l.lines)-1]+"\n")
+	add(l.t, filepath.Join(l.dir, name), l.lines[len(l.lines)-1]+"\n")
+}
+
+func (l *rotatedLog) replace() {
+	nextTick(l.t)
+	must(l.t, os.Remove(filepath.Join(l.dir, "a.log")))
+	put(l.t, l.dir, "a.log", "")
 }
 
 func (l *rotatedLog) rename() {
@@ -94,6 +111,8 @@ func TestCopiesOfALogAreReadOnce(t *testing.T) {
 		"renamed, then cut while running":  "W+RWCW-+",
 		"and renamed while not running":    "W+RWCW-WRW+-+",
 		"and renamed empty":                "W+RWCR-W+-+",
+		"and a late line":                  "W+RWCW-L+-+",
+		"and a late line, and renamed":     "W+RWCW-RWL+-+",
 		"cut while running and afterwards": "W+CW-WCW+-+",
 	} {
 		playRotations(t, name, steps)
@@ -113,20 +132,78 @@ func TestAnyRotationsGiveEveryLineOnce(t *testing.T) {
 	}
 }
 
+func TestCopiesOfALogThatHasGoneAreNotReadAgain(t *testing.T) {
+	scene(t, "although one was missed", func(t *testing.T, h *host, dir string) {
+		put(t, dir, "a.log", "")
+		(&rotatedLog{t: t, h: h, dir: dir}).play("W+-CWCW+CW-XW+")
+	})
+}
+
+func TestResetReadsACopyOnce(t *testing.T) {
+	for _, mostHeld := range []int{0, 2, 3} {
+		scene(t, fmt.Sprint("with room for ", mostHeld), func(t *testing.T, h *host, dir string) {
+			put(t, dir, "a.log", "")
+			l := &rotatedLog{t: t, h: h, dir: dir}
+			l.play("W+CWCW-+-")
+			for s := range h.store {
+				h.names[s] = sdk.Stream{Cluster: s.Cluster, Topic: s.Topic, Incarnation: s.Incarnation + "~"}
+			}
+			clear(h.store)
+			h.mostHeld = mostHeld
+			l.play("+-+")
+		})
+	}
+}
+
 func TestCopyThatIsNotWhatWasDelivered(t *testing.T) {
-	for name, text := range map[string]string{
-		"twg had read further": "one\n",
-		"another content":      "one\nsix\nlast\n",
+	for name, c := range map[string]struct {
+		copies []string // a.log.1 first
+		warns  bool
+	}{
+		"twg had read further":    {[]string{"one\n"}, false},
+		"another content":         {[]string{"one\nsix\nlast\n"}, true},
+		"a later and shorter one": {[]string{"one\nx\n", "one\ntwo\n"}, true},
 	} {
 		scene(t, name, func(t *testing.T, h *host, dir string) {
 			put(t, dir, "a.log", "one\ntwo\n")
 			h.open(dir, logs).has("one", "two")
 			h.close()
-			copied := put(t, dir, "a.log.1", text)
+			for i, text := range c.copies {
+				put(t, dir, fmt.Sprint("a.log.", i+1), text)
+				touch(t, dir, fmt.Sprint("a.log.", i+1), -i)
+			}
 			put(t, dir, "a.log", "new\n")
 			h.open(dir, logs).has("one", "two", "new")
-			if !contains(h.said(), copied) {
-				t.Errorf("no warning names the copy:\n%s", h.said())
+			if contains(h.said(), "a.log.1") != c.warns {
+				t.Errorf("want the copy named: %t\n%s", c.warns, h.said())
+			}
+		})
+	}
+}
+
+func TestCutBehindABannerIsNamed(t *testing.T) {
+	for name, c := range map[string]struct {
+		delivered    string
+		reset, warns bool
+	}{
+		"the sink has the banner":  {"top\nsub\n", false, true},
+		"it has nothing yet":       {"top\nsub\n", true, true},
+		"it has more than the top": {"top\nsub\nnew\n", false, false},
+	} {
+		scene(t, name, func(t *testing.T, h *host, dir string) {
+			put(t, dir, "a.log", c.delivered)
+			h.open(dir, logs).has(strings.Fields(c.delivered)...)
+			h.close()
+			if s := h.lockedStreams("a.log")[0]; c.reset {
+				h.names[s] = sdk.Stream{Cluster: s.Cluster, Topic: s.Topic, Incarnation: s.Incarnation + "~"}
+				clear(h.store)
+			}
+			nextTick(t)
+			put(t, dir, "a.log.1", "top\nsub\nother lines\n")
+			put(t, dir, "a.log", "top\nsub\nnew\n")
+			h.open(dir, logs).has("top", "sub", "new")
+			if contains(h.said(), "a.log.1") != c.warns {
+				t.Errorf("want the copy named: %t\n%s", c.warns, h.said())
 			}
 		})
 	}

@@ -3,7 +3,6 @@ package source
 import (
 	"context"
 	"slices"
-	"strings"
 )
 
 // lineage is a log with its rotations. Where the host starts their streams
@@ -20,14 +19,46 @@ type ancestor struct {
 	file *file // nil: compressed, not readable or not recent
 	// original is the stream that it continues if it is a copy; nil: it is none.
 	original *file
+	copied   bool // it was made after the live log, so it is a copy of that
 	passed   bool // its stream was ended unread
 }
 
-func (a ancestor) has(such func(*file) bool) bool {
-	return a.file != nil && such(a.file) || a.original != nil && such(a.original)
+// streams are those that it may be read as, the likelier first.
+func (a ancestor) streams() []*file {
+	switch {
+	case a.file == nil:
+		return nil
+	case a.original == nil:
+		return []*file{a.file}
+	case a.copied:
+		return []*file{a.original, a.file}
+	}
+	return []*file{a.file, a.original}
 }
 
-func (a ancestor) begun() bool { return a.has(func(f *file) bool { return f.begun }) }
+func (a ancestor) has(such func(*file) bool) bool { return slices.ContainsFunc(a.streams(), such) }
+
+func (a ancestor) begun() bool { return a.has(isBegun) }
+
+func isBegun(f *file) bool { return f.begun }
+
+func (l *lineage) ancestorOf(f *file) *ancestor {
+	return &l.past[slices.IndexFunc(l.past, func(a ancestor) bool { return a.file == f || a.original == f })]
+}
+
+// readAs is the one stream that delivers a; nil: it is not read.
+func (l *lineage) readAs(a ancestor) *file {
+	streams := a.streams()
+	for _, such := range []func(*file) bool{func(f *file) bool { return f.stored }, isBegun} {
+		if i := slices.IndexFunc(streams, such); i >= 0 {
+			return streams[i]
+		}
+	}
+	if l.missed(a) {
+		return streams[0]
+	}
+	return nil
+}
 
 // missed reports whether a was written after a rotation that the sink has begun,
 // and is no copy of another.
@@ -48,68 +79,23 @@ func (l *lineage) has(such func(*file) bool) bool {
 	return l.live != nil && such(l.live) || slices.ContainsFunc(l.past, func(a ancestor) bool { return a.has(such) })
 }
 
-// doubtful lists the rotations that are not read although the sink may lack them.
-func (l *lineage) doubtful() (paths []string) {
-	known := slices.ContainsFunc(l.past, ancestor.begun)
-	if !known && l.live != nil && l.live.begun {
-		return nil // they were named when the live file was new
-	}
-	for _, a := range slices.Backward(l.past) {
-		if !a.begun() && (!known || l.followsBegun(a)) && (a.passed || !l.missed(a)) {
-			paths = append(paths, a.path)
-		}
-	}
-	return paths
-}
-
 // passesOver reports whether a turn's file is a rotation that is not to be read.
 // It waits for the starts of the older ones, which were announced before it.
 func (t *table) passesOver(ctx context.Context, tn *turn) (over bool, err error) {
-	l := tn.unbegunOf
-	if l == nil || tn.copy != "" { // a copy that was not begun is read as itself, if at all
-		return l != nil, nil
+	l := tn.rotatedOf
+	if l == nil {
+		return false, nil
 	}
 	err = t.await(ctx, func() bool {
 		if l.has(func(f *file) bool { return f.fresh }) {
 			return false
 		}
-		i := slices.IndexFunc(l.past, func(a ancestor) bool { return a.file == tn.file })
-		over = !l.missed(l.past[i])
-		l.past[i].passed = over
+		a := l.ancestorOf(tn.file)
+		as := l.readAs(*a)
+		over, a.passed = as != tn.file, as == nil
 		return true
 	})
 	return over, err
-}
-
-// warnOfMissed names the doubtful rotations of each log whose streams have all started.
-func (r *reader) warnOfMissed() {
-	for name, paths := range r.table.takeDoubtful() {
-		r.warnOfUnread(name, paths)
-	}
-}
-
-func (r *reader) warnOfUnread(name string, paths []string) {
-	if len(paths) > 0 {
-		r.log.Warn("rotated files are not read, and twg cannot tell whether the sink has their lines; "+
-			"if it lacks them, copy the files to new names that the pattern matches",
-			"file", name, "count", len(paths), "rotated", strings.Join(paths[:min(len(paths), recentRotations)], ", "))
-	}
-}
-
-func (t *table) takeDoubtful() map[string][]string {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	found := map[string][]string{}
-	t.lineages = slices.DeleteFunc(t.lineages, func(l *lineage) bool {
-		if l.has(func(f *file) bool { return f.fresh || f.state == waiting || !t.wanted(f.stream) }) {
-			return false
-		}
-		if paths := l.doubtful(); len(paths) > 0 {
-			found[l.name] = paths
-		}
-		return true
-	})
-	return found
 }
 
 // addLineage has the rotations announced that the table does not know yet.

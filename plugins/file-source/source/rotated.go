@@ -125,7 +125,7 @@ func (s *scanner) lineageOf(p *place, newestFirst []rotation) *lineage {
 		l.past = append(l.past, a)
 	}
 	slices.Reverse(l.past)
-	s.addOriginals(l, copiedFrom(s.root.join(p.name), newestFirst[:asked]))
+	s.addOriginals(l, newestFirst[:asked])
 	return l
 }
 

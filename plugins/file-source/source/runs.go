@@ -54,7 +54,11 @@ func (t *table) begin(s sdk.Start) {
 		f.cut, f.witness = false, content.Witness{}
 	}
 	f.name = s.Name()
-	f.begun = f.begun || s.Position > 0 || f.name != f.stream
+	f.stored = f.stored || s.Position > 0
+	f.begun = f.begun || f.stored || f.name != f.stream
+	if f.fresh {
+		f.resumed = f.witness
+	}
 	t.started(f)
 	t.behind++
 	t.offer(f)

@@ -45,7 +45,10 @@ type file struct {
 	// copy is the incarnation of the file at path, if that is a copy of this one.
 	copy string
 	// begun: at a start, the sink held a part of it or had it begin anew, as twg reset does.
-	begun bool
+	// stored: the former.
+	begun, stored bool
+	// resumed is the witness with which its first run began.
+	resumed content.Witness
 	// placeholder: it stands for a file with nothing to read, and its stream ends at once.
 	placeholder bool
 

@@ -19,11 +19,10 @@ type turn struct {
 	since time.Time // the file's
 	// first: nothing of the run was looked at before.
 	first bool
-	// unbegunOf is set for a rotation of which the sink has nothing.
-	unbegunOf *lineage
 
 	// These are the file's, as the turn found them.
 	name                   sdk.Stream
+	rotatedOf              *lineage
 	copy                   string
 	pin                    *os.File
 	witness                content.Witness
@@ -38,15 +37,8 @@ func turnOf(f *file) *turn {
 	return &turn{
 		file: f, run: f.run, from: f.next, path: f.path, since: f.since, first: !f.caught,
 		name: f.name, copy: f.copy, pin: f.pin, witness: f.witness, modified: f.known.mtime,
-		last: f.last, gone: f.gone || f.placeholder, unbegunOf: f.unbegunOf(), final: f.final, cut: f.cut, done: make(chan struct{}),
+		last: f.last, gone: f.gone || f.placeholder, rotatedOf: f.rotatedOf, final: f.final, cut: f.cut, done: make(chan struct{}),
 	}
-}
-
-func (f *file) unbegunOf() *lineage {
-	if f.begun {
-		return nil
-	}
-	return f.rotatedOf
 }
 
 // take waits for a file that has something to read, and gives it to the

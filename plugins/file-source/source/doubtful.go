@@ -1,0 +1,93 @@
+package source
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/twg-io/twg/plugins/file-source/content"
+)
+
+// doubt is what a lineage leaves unread.
+type doubt struct {
+	name  string
+	paths []string // the sink may lack them
+	// twins are copies that begin like the live log, at which the sink had witness.
+	twins   []string
+	witness content.Witness
+}
+
+func (l *lineage) doubt() doubt {
+	d := doubt{name: l.name, paths: l.doubtful()}
+	if l.live == nil || !l.live.begun {
+		return d
+	}
+	d.witness = l.live.resumed
+	for _, a := range slices.Backward(l.past) {
+		twin := a.copied && a.file != nil && headOf(a.file.stream) == headOf(l.live.stream)
+		if twin && !a.begun() && a.size > d.witness.End && !slices.Contains(d.paths, a.path) {
+			d.twins = append(d.twins, a.path)
+		}
+	}
+	return d
+}
+
+// doubtful lists the rotations that are not read although the sink may lack them.
+func (l *lineage) doubtful() (paths []string) {
+	known := slices.ContainsFunc(l.past, ancestor.begun)
+	if !known && l.live != nil && l.live.begun {
+		return nil // they were named when the live file was new
+	}
+	for _, a := range slices.Backward(l.past) {
+		if !a.begun() && (!known || l.followsBegun(a)) && (a.passed || !l.missed(a)) {
+			paths = append(paths, a.path)
+		}
+	}
+	return paths
+}
+
+// warnOfMissed names the doubtful rotations of each log whose streams have all started.
+func (r *reader) warnOfMissed() {
+	for _, d := range r.table.takeDoubts() {
+		r.warnOfUnread(d.name, append(d.paths, r.hiddenCuts(d)...))
+	}
+}
+
+// hiddenCuts are the twins that hold all that was delivered, if the log does too. A cut
+// does not show where the sink has no more of a log than its banner.
+func (r *reader) hiddenCuts(d doubt) []string {
+	if len(d.twins) == 0 || !fits(r.root.join(d.name), d.witness) {
+		return nil
+	}
+	return slices.DeleteFunc(d.twins, func(path string) bool { return !fits(path, d.witness) })
+}
+
+func fits(path string, w content.Witness) bool {
+	in, err := content.Open(path, path)
+	if err != nil {
+		return false
+	}
+	defer in.Close()
+	ok, err := in.Fits(w)
+	return ok && err == nil
+}
+
+func (r *reader) warnOfUnread(name string, paths []string) {
+	if len(paths) > 0 {
+		r.log.Warn("rotated files are not read, and twg cannot tell whether the sink has their lines; "+
+			"if it lacks them, copy the files to new names that the pattern matches",
+			"file", name, "count", len(paths), "rotated", strings.Join(paths[:min(len(paths), recentRotations)], ", "))
+	}
+}
+
+func (t *table) takeDoubts() (found []doubt) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.lineages = slices.DeleteFunc(t.lineages, func(l *lineage) bool {
+		if l.has(func(f *file) bool { return f.fresh || f.state == waiting || !t.wanted(f.stream) }) {
+			return false
+		}
+		found = append(found, l.doubt())
+		return true
+	})
+	return found
+}
