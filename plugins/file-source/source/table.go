@@ -44,9 +44,9 @@ type file struct {
 	rotatedOf *lineage
 	// copy is the incarnation of the file at path, if that is a copy of this one.
 	copy string
-	// begun: at a start, the sink held a part of it or had it begin anew, as twg reset does.
-	// stored: the former.
-	begun, stored bool
+	// stored: at a start, the sink held a part of it. begun: it did, or had it begin
+	// anew, as twg reset does.
+	stored, begun bool
 	// resumed is the witness with which its first run began.
 	resumed content.Witness
 	// placeholder: it stands for a file with nothing to read, and its stream ends at once.
