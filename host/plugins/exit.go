@@ -17,13 +17,19 @@ const exitWait = time.Second
 // when a panic runs deferred functions.
 var errUnwinding = errors.New("the plugin canceled its stream")
 
+// brokeOff reports whether err may be no answer of the plugin, but a sign of its death.
+// A stream is canceled too if the dead process's connection is closed before it is read.
+func brokeOff(err error) bool {
+	return errors.Is(err, wire.ErrConnection) || errors.Is(err, errUnwinding)
+}
+
 // explain adds the exit status and last output to err if the process has ended.
 func (p *Process) explain(err error) error {
 	if err == nil {
 		return nil
 	}
 	wait := time.Duration(0)
-	if errors.Is(err, wire.ErrConnection) || errors.Is(err, errUnwinding) {
+	if brokeOff(err) {
 		wait = exitWait
 	}
 	select {
@@ -52,7 +58,7 @@ func (p *Process) killedExternally(err error) bool {
 	if c == nil || c.pid == 0 || p.retiredFor.Load() != nil {
 		return false
 	}
-	if _, answered := errors.AsType[*sdk.Error](err); answered && !errors.Is(err, wire.ErrConnection) {
+	if _, answered := errors.AsType[*sdk.Error](err); answered && !brokeOff(err) {
 		return false
 	}
 	select {

@@ -1,6 +1,7 @@
 package plugins
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -42,6 +43,20 @@ func TestWaitsReachTheHostAndEndWithTheProcess(t *testing.T) {
 		w := s.Status().Waits
 		return len(w) == 1 && w[0].Reason == "restarting after: "+killed && w[0].Until.After(time.Now())
 	})
+}
+
+func TestKillIsNamedEvenIfTheStreamWasCanceledFirst(t *testing.T) {
+	s := supervise(t, "sink", fakeSettings{}, Options{}, Backoff{First: time.Hour, Max: time.Hour, Healthy: time.Hour})
+	proc, err := s.awaitProcess(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	syscall.Kill(proc.PID(), syscall.SIGKILL)
+	<-proc.Done()
+	err = supervised{s}.sessionBroke(proc, &sdk.Error{Op: "receive from sink", Err: context.Canceled})
+	if want := fmt.Sprintf("plugin sink: process %d was killed by signal 9 (killed)", proc.PID()); err.Error() != want {
+		t.Errorf("%q, want %q", err, want)
+	}
 }
 
 func TestWaitsAreBoundedAndKeepTheirAge(t *testing.T) {
