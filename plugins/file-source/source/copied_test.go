@@ -150,9 +150,36 @@ func TestResetReadsACopyOnce(t *testing.T) {
 			}
 			clear(h.store)
 			h.mostHeld = mostHeld
-			l.play("+-+")
+			l.play("+-+-RW+")
 		})
 	}
+}
+
+func TestBothStreamsOfACopyAreAnnouncedTogether(t *testing.T) {
+	files := newTable(func(sdk.Stream) bool { return true })
+	files.add(&file{stream: sdk.Stream{Incarnation: "log"}, copy: "copy"})
+	files.add(&file{stream: sdk.Stream{Incarnation: "copy"}})
+	files.add(&file{stream: sdk.Stream{Incarnation: "another"}})
+	if streams, _, err := files.next(t.Context(), 1); err != nil || len(streams) != 2 {
+		t.Errorf("with room for one: %v, %v", streams, err)
+	}
+}
+
+func TestCopyIsFollowedToItsNextName(t *testing.T) {
+	scene(t, "just before it is read", func(t *testing.T, h *host, dir string) {
+		put(t, dir, "a.log", "")
+		l := &rotatedLog{t: t, h: h, dir: dir}
+		l.play("W+-WCW")
+		h.tune = func(s *Source) {
+			s.openFile = func(path string) (*os.File, error) {
+				if filepath.Base(path) == "a.log.1" {
+					_ = os.Rename(path, filepath.Join(dir, "a.log.2")) // only the first call finds it
+				}
+				return os.Open(path)
+			}
+		}
+		l.play("+")
+	})
 }
 
 func TestCopyThatIsNotWhatWasDelivered(t *testing.T) {
