@@ -3,8 +3,10 @@
 package released
 
 import (
+	"context"
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/twg-io/twg/test/faults/table"
 	"github.com/twg-io/twg/test/faults/verify"
@@ -32,7 +34,17 @@ func tables(w *world) store {
 	settings := func(table string) string { return fmt.Sprintf("dsn = %q\n table = %q", dsn, table) }
 	return store{"postgres", settings("orders_raw"), settings("orders_copy"), func(raw bool) []verify.Row {
 		return w.table(dsn, map[bool]string{true: "orders_raw", false: "orders_copy"}[raw])
-	}}
+	}, func() { w.settle(dsn) }}
+}
+
+// settle waits until the server has no clients: it still commits for one that was killed.
+func (w *world) settle(dsn string) {
+	w.t.Helper()
+	r := table.NewReader(dsn)
+	defer r.Close()
+	ctx, cancel := context.WithTimeout(w.t.Context(), time.Minute)
+	defer cancel()
+	must(w.t, r.Alone(ctx))
 }
 
 // Buffers of one byte shed everything, so that replay, windows and leases cross the

@@ -1,9 +1,7 @@
 package released
 
 import (
-	"encoding/json"
 	"fmt"
-	"path/filepath"
 	"reflect"
 	"strings"
 	"syscall"
@@ -18,12 +16,13 @@ type store struct {
 	plugin    string
 	raw, copy string // settings
 	rows      func(raw bool) []verify.Row
+	settle    func() // waits until what killed programs had begun is done or undone
 }
 
 func directories(w *world) store {
 	return store{"parquet", `dir = "raw"`, `dir = "copy"`, func(raw bool) []verify.Row {
 		return w.lake(map[bool]string{true: "raw", false: "copy"}[raw])
-	}}
+	}, func() {}}
 }
 
 // Parquet directories that a release wrote are continued.
@@ -83,7 +82,7 @@ var (
 func (r *release) storedIsContinued(w *world, s store) {
 	w.t.Helper()
 	file := w.file("orders", fmt.Sprintf(stored, w.broker.ListenAddrs()[0], s.plugin, s.raw, s.copy))
-	left := r.leave(w, file)
+	left := r.leave(w, s, file)
 	if now := w.status(bin, file); !reflect.DeepEqual(now, left) {
 		r.broken(w.t, "what it stored is known", "twg status says\n%+v\nand said\n%+v", now, left)
 	}
@@ -114,7 +113,7 @@ func (r *release) goesOn(w *world, promise string, env []string, args ...string)
 // leave has the release's own programs leave a store with all that one can have:
 // holes in the secondaries, windows that are open and one that a host worked on
 // that was killed, and records that were set aside.
-func (r *release) leave(w *world, file string) status {
+func (r *release) leave(w *world, s store, file string) status {
 	w.t.Helper()
 	caughtUp := func(env []string) { w.t.Helper(); w.start(r.bin, env, "run", "--until-caught-up", file).Wait() }
 	w.produce(200)
@@ -128,85 +127,37 @@ func (r *release) leave(w *world, file string) status {
 	caughtUp(shedding)
 	w.produce(200)
 	caughtUp(roomy)
-	h = w.start(r.bin, recovery, "run", file)
-	h.Eventually("a window in the middle of which a host can be killed", func() bool {
-		signal(h, "fragile", syscall.SIGSTOP)
-		if s := w.status(r.bin, file); s.windows("lake", "claimed") > 0 && s.windows("lake", "open") > 0 {
-			return true
-		}
-		signal(h, "fragile", syscall.SIGCONT)
-		return false
-	})
-	h.KillAll()
-	left := w.status(r.bin, file)
-	if l := left.lane("lake"); l.Holes == 0 || l.Missing < 100 || l.SetAside != 2 || left.windows("lake", "claimed") == 0 || left.windows("lake", "open") == 0 {
+	left := r.killInWindow(w, s, file)
+	if l := left.lane("lake"); l.Holes == 0 || l.Missing < 100 || l.SetAside != 2 {
 		w.t.Fatalf("release %s has not left what is to be continued: %+v", r.name, left)
 	}
 	return left
+}
+
+// killInWindow kills hosts that recover until one dies with a window of the lake. A host
+// may still complete the one that it was seen with, if the sink had answered before it was stopped.
+func (r *release) killInWindow(w *world, s store, file string) status {
+	w.t.Helper()
+	for {
+		h := w.start(r.bin, recovery, "run", file)
+		h.Eventually("a window in the middle of which a host can be killed", func() bool {
+			signal(h, "fragile", syscall.SIGSTOP)
+			if w.status(r.bin, file).inWindow("lake") {
+				return true
+			}
+			signal(h, "fragile", syscall.SIGCONT)
+			return false
+		})
+		h.KillAll()
+		s.settle()
+		if left := w.status(r.bin, file); left.inWindow("lake") {
+			return left
+		}
+	}
 }
 
 func signal(h *rig.Host, plugin string, s syscall.Signal) {
 	for _, pid := range h.Plugins(plugin) {
 		_ = syscall.Kill(pid, s) // it may have ended
 	}
-}
-
-// status is what "twg status --json" says of a pipeline with one stream.
-type status struct {
-	Streams []struct {
-		Raw struct {
-			FirstHole int64 `json:"first_hole"`
-			Floor     int64
-			Held      int64
-		}
-		Lanes []lane
-	}
-	Windows []window
-	Backlog struct{ Windows, Positions, Lag, Live, Lost int64 }
-}
-
-type lane struct {
-	Sink                 string
-	FirstHole            int64 `json:"first_hole"`
-	LiveFloor            int64 `json:"live_floor"`
-	Held, Holes, Missing int64
-	SetAside             int64 `json:"set_aside"`
-	Lost                 int64
-}
-
-type window struct {
-	ID          uint64
-	Sink, State string
-	From, Next  int64
-	Fence       uint64
-}
-
-func (w *world) status(programs, file string) status {
-	w.t.Helper()
-	var said struct{ Pipelines []status }
-	must(w.t, json.Unmarshal([]byte(output(w.t, w.dir, both, filepath.Join(programs, "twg"), "status", "--json", file)), &said))
-	if len(said.Pipelines) != 1 {
-		w.t.Fatalf("status of %d pipelines", len(said.Pipelines))
-	}
-	return said.Pipelines[0]
-}
-
-func (s status) lane(sink string) lane {
-	for _, x := range s.Streams {
-		for _, l := range x.Lanes {
-			if l.Sink == sink {
-				return l
-			}
-		}
-	}
-	return lane{}
-}
-
-func (s status) windows(sink, state string) (n int) {
-	for _, x := range s.Windows {
-		if x.Sink == sink && x.State == state {
-			n++
-		}
-	}
-	return n
 }

@@ -78,6 +78,17 @@ func (r *Reader) Transactions(ctx context.Context, name string) (open, copying i
 	return open, copying, err
 }
 
+// Alone waits until the server has no other client.
+func (r *Reader) Alone(ctx context.Context) error {
+	return r.with(ctx, func(c *pgx.Conn) (err error) {
+		for others := true; others && err == nil; {
+			err = c.QueryRow(ctx, `select exists (select from pg_stat_activity
+				where backend_type = 'client backend' and pid <> pg_backend_pid()) from pg_sleep(0.01)`).Scan(&others)
+		}
+		return err
+	})
+}
+
 // Stale lists the transactions of writers that were not the owner.
 func (r *Reader) Stale(ctx context.Context) (out []string, err error) {
 	err = r.with(ctx, func(c *pgx.Conn) error {
