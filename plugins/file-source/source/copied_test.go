@@ -19,6 +19,7 @@ type rotatedLog struct {
 	t       *testing.T
 	h       *host
 	dir     string
+	old     string // rotated_dir, if relative
 	lines   []string
 	rotated int
 	running bool
@@ -36,13 +37,15 @@ func (l *rotatedLog) play(steps string) {
 	}
 }
 
-func (l *rotatedLog) start() { l.h.open(l.dir, logs); l.running = true }
+func (l *rotatedLog) start() { l.h.open(l.dir, rotatedInto(l.old)); l.running = true }
 func (l *rotatedLog) stop()  { l.h.close(); l.running = false }
+
+func (l *rotatedLog) rotation(n int) string { return filepath.Join(l.old, fmt.Sprint("a.log.", n)) }
 
 func (l *rotatedLog) write() { l.writeTo("a.log") }
 
 func (l *rotatedLog) writeLate() {
-	oldest := fmt.Sprint("a.log.", l.rotated)
+	oldest := l.rotation(l.rotated)
 	l.writeTo(oldest)
 	touch(l.t, l.dir, oldest, 1<<32)
 }
@@ -59,23 +62,23 @@ func (l *rotatedLog) replace() {
 }
 
 func (l *rotatedLog) rename() {
-	l.rotate(func() { move(l.t, l.dir, "a.log", "a.log.1") })
+	l.rotate(func() { move(l.t, l.dir, "a.log", l.rotation(1)) })
 }
 
 func (l *rotatedLog) copyTruncate() {
 	text, err := os.ReadFile(filepath.Join(l.dir, "a.log"))
 	must(l.t, err)
-	l.rotate(func() { put(l.t, l.dir, "a.log.1", string(text)) })
+	l.rotate(func() { put(l.t, l.dir, l.rotation(1), string(text)) })
 }
 
 func (l *rotatedLog) rotate(keep func()) {
 	for i := l.rotated; i > 0; i-- {
-		move(l.t, l.dir, fmt.Sprint("a.log.", i), fmt.Sprint("a.log.", i+1))
+		move(l.t, l.dir, l.rotation(i), l.rotation(i+1))
 	}
 	nextTick(l.t)
 	keep()
 	l.rotated++
-	touch(l.t, l.dir, "a.log.1", 1<<31+l.rotated) // in order, and not before the log's own time
+	touch(l.t, l.dir, l.rotation(1), 1<<31+l.rotated) // in order, and not before the log's own time
 	put(l.t, l.dir, "a.log", "")
 }
 
@@ -93,13 +96,16 @@ func nextTick(t *testing.T) {
 }
 
 func playRotations(t *testing.T, name, steps string) {
-	scene(t, name, func(t *testing.T, h *host, dir string) {
-		put(t, dir, "a.log", "")
-		(&rotatedLog{t: t, h: h, dir: dir}).play(steps)
-		if contains(h.said(), "rotated files are not read") {
-			t.Errorf("a warning although nothing is missing:\n%s", h.said())
-		}
-	})
+	for where, old := range map[string]string{"beside the log": "", "in rotated_dir": "old"} {
+		scene(t, name+" "+where, func(t *testing.T, h *host, dir string) {
+			put(t, dir, "a.log", "")
+			must(t, os.MkdirAll(filepath.Join(dir, old), 0o755))
+			(&rotatedLog{t: t, h: h, dir: dir, old: old}).play(steps)
+			if contains(h.said(), "rotated files are not read") {
+				t.Errorf("a warning although nothing is missing:\n%s", h.said())
+			}
+		})
+	}
 }
 
 func TestCopiesOfALogAreReadOnce(t *testing.T) {

@@ -152,9 +152,17 @@ func (s *scanner) lose(name string, f *file) {
 	s.log.Info("a file is no longer there, or is another one now", "file", name, "position", next)
 }
 
-// find looks for a file under another name in its directory.
+// find looks for a file under another name, wherever rotation may have put it.
 func (s *scanner) find(f *file) (path string, now seen, ok bool) {
-	dir := filepath.Dir(behindLink(f.path))
+	for _, dir := range s.rotationDirs(f.path) {
+		if path, now, ok = s.findIn(dir, f); ok {
+			break
+		}
+	}
+	return path, now, ok
+}
+
+func (s *scanner) findIn(dir string, f *file) (path string, now seen, ok bool) {
 	if s.inodes[dir] == nil {
 		s.inodes[dir] = inodesOf(dir)
 	}

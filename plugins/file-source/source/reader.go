@@ -24,6 +24,8 @@ type reader struct {
 	openFile func(path string) (*os.File, error)
 	troubles troubles
 
+	rotatedDirWarning sync.Once
+
 	lookAgain chan struct{} // one slot: do not wait for the next look
 
 	cancel  context.CancelFunc

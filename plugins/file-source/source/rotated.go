@@ -61,22 +61,33 @@ func (l listings) after(dir, name string) []os.DirEntry {
 	return l[dir][i:]
 }
 
-// rotationsOf returns a file's rotations, the one written last first. It leaves out
-// those that the pattern matches: they are read anyway.
-func (r *reader) rotationsOf(path string, dirs listings) (found []rotation) {
-	path = behindLink(path)
-	for _, e := range dirs.after(filepath.Dir(path), filepath.Base(path)) {
-		suffix, ok := strings.CutPrefix(e.Name(), filepath.Base(path))
+// named returns the files of a directory that have a log's name, with or without
+// a rotation's suffix.
+func (l listings) named(dir, name string) (found []rotation) {
+	for _, e := range l.after(dir, name) {
+		suffix, ok := strings.CutPrefix(e.Name(), name)
 		if !ok {
 			break
 		}
-		if suffix == "" || !rotationSuffix.MatchString(suffix) || r.root.matches(path+suffix) {
+		parts := rotationSuffix.FindStringSubmatch(suffix)
+		if parts == nil {
 			continue
 		}
 		if info, err := e.Info(); err == nil && info.Mode().IsRegular() {
-			found = append(found, rotation{path + suffix, rotationSuffix.FindStringSubmatch(suffix)[1], seenAs(info)})
+			found = append(found, rotation{filepath.Join(dir, e.Name()), parts[1], seenAs(info)})
 		}
 	}
+	return found
+}
+
+// rotationsOf returns a file's rotations, the one written last first. It leaves out
+// those that the pattern matches: they are read anyway.
+func (r *reader) rotationsOf(path string, dirs listings) (found []rotation) {
+	path = filepath.Clean(behindLink(path))
+	for _, dir := range r.rotationDirs(path) {
+		found = append(found, dirs.named(dir, filepath.Base(path))...)
+	}
+	found = slices.DeleteFunc(found, func(o rotation) bool { return o.path == path || r.root.matches(o.path) })
 	slices.SortStableFunc(found, func(a, b rotation) int { return b.mtime.Compare(a.mtime) })
 	return found
 }

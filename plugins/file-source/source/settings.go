@@ -15,6 +15,8 @@ type Settings struct {
 	Pattern string `twg:"pattern" default:"*" validate:"min=1" doc:"which files to read under the directory, like *.log or 2026/**/*.csv.gz; * and ? stop at a slash, ** does not"`
 	Topic   string `twg:"topic" doc:"one topic for all files instead of their paths, so that a renamed file remains the same stream"`
 
+	RotatedDir string `twg:"rotated_dir" doc:"where rotation moves old logs, like logrotate's olddir: absolute, or relative to each log's directory"`
+
 	Format    string `twg:"format" default:"text" validate:"oneof=text|ndjson|csv" doc:"text: each line is a record; ndjson: each line that is not blank; csv: CSV records, which may contain quoted line breaks"`
 	Encoding  string `twg:"encoding" default:"utf-8" validate:"oneof=utf-8|utf-16le|utf-16be|windows-1250|windows-1251|windows-1252|iso-8859-1|iso-8859-2|iso-8859-15|bytes" doc:"encoding of files without a byte order mark; values are converted to UTF-8. bytes: leave the content untouched"`
 	Key       string `twg:"key" doc:"where to find a record's key: in ndjson a field's name or a JSON pointer, in csv a column's name, or its number where there is no header"`
@@ -43,8 +45,10 @@ func (s *Settings) check() sdk.Diagnostics {
 		d = append(d, sdk.Diagnostic{Severity: sdk.SeverityWarning, Path: []string{"pattern"}, Summary: "Rotated logs would be read again",
 			Detail: "The pattern also matches the names that rotation gives a log (.1, .2.gz), and each is read from its beginning. Take the last * away: a rotated log is still read to its end."})
 	}
-	if strings.ContainsRune(s.Path, 0) {
-		d.Errorf("path", "Not a path", "It holds a byte 0.")
+	for _, p := range [][2]string{{"path", s.Path}, {"rotated_dir", s.RotatedDir}} {
+		if strings.ContainsRune(p[1], 0) {
+			d.Errorf(p[0], "Not a path", "It holds a byte 0.")
+		}
 	}
 	if len(s.Delimiter) != 1 || s.Delimiter[0] >= 0x80 || strings.Contains("\"\r\n", s.Delimiter) {
 		d.Errorf("delimiter", "Not a delimiter", "It is one character of ASCII, and neither a quote nor a line end.")

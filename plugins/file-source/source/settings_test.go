@@ -26,6 +26,7 @@ func TestDiagnostics(t *testing.T) {
 		{fmt.Sprintf(good, `,"pattern":"a/../b"`), "pattern"},
 		{fmt.Sprintf(good, `,"pattern":"[a"`), "pattern"},
 		{fmt.Sprintf(good, `,"path":"a\u0000b"`), "path"},
+		{fmt.Sprintf(good, `,"rotated_dir":"a\u0000b"`), "rotated_dir"},
 		{fmt.Sprintf(good, `,"key":"id"`), "key"},
 		{fmt.Sprintf(good, `,"format":"ndjson","key":"/a~2"`), "key"},
 		{fmt.Sprintf(good, `,"format":"ndjson","key":"/a~1"`), ""},

@@ -1,0 +1,52 @@
+package source
+
+import (
+	"os"
+	"path/filepath"
+)
+
+// rotationDirs are the directories in which rotation may have put the file at path:
+// its own, and rotated_dir.
+func (r *reader) rotationDirs(path string) []string {
+	own, old := filepath.Dir(behindLink(path)), r.set.RotatedDir
+	if old == "" {
+		return []string{own}
+	}
+	if !filepath.IsAbs(old) {
+		old = own + "/" + old // not cleaned: .. leads elsewhere behind a link
+	}
+	if old, ok := r.otherDir(old, own); ok {
+		return []string{own, old}
+	}
+	return []string{own}
+}
+
+// otherDir resolves old, and reports whether it can be listed and is not own.
+func (r *reader) otherDir(old, own string) (string, bool) {
+	info, err := statReadable(old)
+	if err == nil {
+		old, err = filepath.EvalSymlinks(old)
+	}
+	if err != nil {
+		r.warnOfRotatedDir(err)
+		return "", false
+	}
+	ownInfo, err := os.Stat(own)
+	return old, err != nil || !os.SameFile(info, ownInfo)
+}
+
+// statReadable fails unless dir is a directory that may be listed and entered.
+func statReadable(dir string) (os.FileInfo, error) {
+	f, err := os.Open(dir + "/.")
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	return f.Stat()
+}
+
+func (r *reader) warnOfRotatedDir(err error) {
+	r.rotatedDirWarning.Do(func() {
+		r.log.Warn("rotated_dir cannot be read, so lines may be lost when a log is rotated; correct the setting, or let this user read the directory", "error", err)
+	})
+}
