@@ -11,19 +11,28 @@ import (
 	"github.com/zclconf/go-cty/cty"
 )
 
-// publicSettings are known to hold no secret, by plugin or block. A schema cannot
+// publicSettings are known to hold no secret, by plugin. A schema cannot
 // tell: another plugin may take a token in a setting that it does not call
 // sensitive, and rely on env() to hide it.
 var publicSettings = map[string][]string{
 	"kafka-source": {"brokers", "topics", "topic_pattern", "partitions", "group", "client_id", "instance_id", "rack", "start",
 		"sasl.user", "sasl.mechanism", "tls.server_name", "tls.ca_file", "tls.cert_file"},
-	"file-source":   {"cluster", "path", "pattern", "topic", "format", "encoding", "follow"},
+	"file-source":   {"cluster", "path", "pattern", "rotated_dir", "topic", "format", "encoding", "follow"},
 	"socket-source": {"cluster", "listen", "stream"},
 	"parquet":       {"dir", "mode", "compression"},
 	"postgres":      {"table", "store_schema", "mode"},
 	"zerobus":       {"endpoint", "workspace_url", "workspace_id", "client_id", "table", "refused_table", "rows", "encoding", "ca_file"},
-	"admin":         {"listen"},
-	"contract":      {"schema_file"},
+}
+
+// publicAttributes are the host's own that hold none, by block.
+var publicAttributes = map[string][]string{
+	"admin":    slices.DeleteFunc(namesOf(adminAttributes), func(name string) bool { return name == tokenName }),
+	"contract": {"schema_file"},
+	"flow":     namesOf(flowAttributes),
+	"pipeline": namesOf(pipelineAttributes),
+	"recovery": namesOf(recoveryAttributes),
+	"sink":     namesOf(sinkAttributes),
+	"topic":    namesOf(topicAttributes),
 }
 
 var (
@@ -54,7 +63,7 @@ func usesIn(body *hclsyntax.Body, src []byte) *variableUses {
 			maps.Copy(u.locals, b.Body.Attributes)
 		}
 	}
-	u.body(body, nil)
+	u.body(body, namesOf(fileAttributes), nil)
 	return u
 }
 
@@ -64,21 +73,20 @@ func (u *variableUses) isPublic(name, value string) bool {
 		!secretName.MatchString(name) && !secretShape.MatchString(value)
 }
 
-func (u *variableUses) body(body *hclsyntax.Body, public []string) {
+// body notes the uses in a block. settings are the public ones of its config block.
+func (u *variableUses) body(body *hclsyntax.Body, public, settings []string) {
 	for name, a := range body.Attributes {
 		u.setting(name, a.Expr, public)
 	}
 	for _, b := range body.Blocks {
-		switch b.Type {
-		case "locals": // they count where they are used
-		case "config":
-			u.body(b.Body, public)
-		case "source", "sink":
-			if len(b.Labels) > 0 {
-				u.body(b.Body, publicSettings[b.Labels[0]])
-			}
+		switch {
+		case b.Type == "locals": // they count where they are used
+		case b.Type == "config":
+			u.body(b.Body, settings, nil)
+		case (b.Type == "source" || b.Type == "sink") && len(b.Labels) > 0:
+			u.body(b.Body, publicAttributes[b.Type], publicSettings[b.Labels[0]])
 		default:
-			u.body(b.Body, publicSettings[b.Type])
+			u.body(b.Body, publicAttributes[b.Type], nil)
 		}
 	}
 }

@@ -46,3 +46,25 @@ func TestAVariableIsShownOnlyWhereItCannotBeASecret(t *testing.T) {
 		}
 	}
 }
+
+func TestAVariableForTheHostsOwnAttributesIsShown(t *testing.T) {
+	for _, c := range []struct {
+		src, value string
+		shown      bool
+	}{
+		{`pipeline "p" {; role = env("A"); }`, "recovery", true},
+		{`pipeline "p" {; sink "webhook" "s" {; role = env("A"); }; }`, "secondary", true},
+		{`pipeline "p" {; topic "t" {; granularity = env("A"); }; }`, "record", true},
+		{`pipeline "p" {; recovery {; quarantine = env("A"); }; }`, "skip", true},
+		{`pipeline "p" {; flow {; hang_exit = env("A"); }; }`, "300s", true},
+		{`memory_limit = env("A")`, "1GiB", true},
+		{`admin {; max_commit_age = env("A"); }`, "300s", true},
+		{`admin {; token = env("A"); }`, "sesame-sesame-sesame", false},
+		{`pipeline "p" {; role = env("A"); sink "webhook" "s" {; config {; role = env("A"); }; }; }`, "recovery", false},
+	} {
+		file, _ := Load("p.hcl", []byte(strings.ReplaceAll(c.src, "; ", "\n")), Env{LookupEnv: func(string) (string, bool) { return c.value, true }})
+		if got := file.Secrets.Hide(c.value); (got == c.value) != c.shown {
+			t.Errorf("%s prints as %s", c.src, got)
+		}
+	}
+}
