@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 
+	"github.com/twg-io/twg/plugins/parquet/disk"
 	"github.com/twg-io/twg/plugins/parquet/footer"
 	"github.com/twg-io/twg/plugins/parquet/linklog"
 	"github.com/twg-io/twg/plugins/parquet/parts"
@@ -51,7 +52,7 @@ func (l *Log) listFiles(ctx context.Context) error {
 }
 
 // File opens a file of Pieces. After parts.ErrGone, ask for the pieces again.
-func (l *Log) File(p parts.Part) (*parts.File, error) {
+func (l *Log) File(p parts.Part) (disk.Reader, error) {
 	file, err := l.files.Open(p)
 	return file, linklog.OpError("open commit in "+l.Path(), l.advise(err))
 }

@@ -73,31 +73,6 @@ func footerStart(end []byte, size int64) (int64, error) {
 	return size - trailer - n, nil
 }
 
-// Read reads the footer of a file of size bytes. An error says what is wrong
-// with the file, not which file it is.
-func Read(r io.ReaderAt, size int64) (*Footer, error) {
-	meta, body, err := Metadata(r, size)
-	if err != nil {
-		return nil, err
-	}
-	values := map[string]string{}
-	for _, kv := range meta.KeyValueMetadata {
-		values[kv.Key] = kv.Value
-	}
-	f, err := decode(func(key string) (string, bool) { v, ok := values[key]; return v, ok })
-	if err != nil {
-		return nil, err
-	}
-	if v := values[keyBodyBytes]; v != fmt.Sprintf("%016d", body) {
-		return nil, fmt.Errorf("%s is %q and the file has %d bytes before its footer: it is damaged", keyBodyBytes, v, body)
-	}
-	f.Rows = meta.NumRows
-	for _, group := range meta.RowGroups {
-		f.Bytes += group.TotalByteSize
-	}
-	return f, nil
-}
-
 // CheckBody reads all that lies before the footer of a file of size bytes and
 // holds it against its checksum.
 func CheckBody(r io.ReaderAt, size int64) error {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/twg-io/twg/plugins/parquet/disk"
 	"github.com/twg-io/twg/plugins/parquet/footer"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
@@ -45,10 +46,10 @@ func (x *Index) Within(s sdk.Stream, intervals ...coverage.Interval) (out []Piec
 
 // Open opens a part to read its rows, and verifies it the first time. After ErrGone
 // the next Reload or Extend finds out where the rows are now.
-func (x *Index) Open(p Part) (*File, error) {
+func (x *Index) Open(p Part) (disk.Reader, error) {
 	open := x.Folder.Verified
 	if x.isSound(p) {
-		open = x.Folder.Open
+		open = x.Folder.reopen
 	}
 	file, err := open(p)
 	if err == nil && !x.confirm(p, file.Footer) {
@@ -58,7 +59,10 @@ func (x *Index) Open(p Part) (*File, error) {
 	if errors.Is(err, ErrGone) {
 		x.forget(p)
 	}
-	return file, err
+	if err != nil {
+		return nil, err
+	}
+	return file.Reader, nil
 }
 
 // confirm reports that p is the file that was indexed, and not that of a sleeper who

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"path/filepath"
 
@@ -43,7 +44,12 @@ func (f Folder) Damaged(p Part, err error) error {
 }
 
 // Open opens p and reads its footer.
-func (f Folder) Open(p Part) (*File, error) {
+func (f Folder) Open(p Part) (*File, error) { return f.open(p, footer.Read) }
+
+// reopen is Open for a part that was verified before. Its Footer has only the CommitID.
+func (f Folder) reopen(p Part) (*File, error) { return f.open(p, footer.ReadID) }
+
+func (f Folder) open(p Part, read func(io.ReaderAt, int64) (*footer.Footer, error)) (*File, error) {
 	r, err := f.Dir.Open(f.Name(p))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("open %s: %w", f.Name(p), ErrGone)
@@ -51,7 +57,7 @@ func (f Folder) Open(p Part) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	foot, err := footer.Read(r, r.Size())
+	foot, err := read(r, r.Size())
 	if err != nil {
 		r.Close()
 		return nil, f.Damaged(p, err)
