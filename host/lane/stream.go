@@ -46,30 +46,35 @@ func (l *Lane) Advance(s sdk.Stream, frontier int64) {
 	}
 }
 
-// Drop ends a stream's run. Queued spans are discarded; receipts for those in flight
-// still count.
-func (l *Lane) Drop(s sdk.Stream) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	st := l.stream(s)
-	if st.dropped {
+// Drop ends the runs of streams. Queued spans are discarded; receipts for those in
+// flight still count. Each call goes through the whole buffer.
+func (l *Lane) Drop(streams ...sdk.Stream) {
+	if len(streams) == 0 {
 		return
 	}
-	st.dropped = true
-	l.markStale(s)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, s := range streams {
+		l.stream(s).dropped = true
+	}
+	l.markStale()
 	l.dropQueued()
 	// Spans in flight may still be written, so the floor stays below them even if their
 	// session dies.
-	st.frontier = min(st.frontier, l.lowestOpen(s))
+	for s, open := range l.lowestOpenByStream() {
+		if st := l.stream(s); st.dropped {
+			st.frontier = min(st.frontier, open)
+		}
+	}
 	wake(l.wakeRecorder)
 }
 
-// markStale keeps the buffered spans of s from being resent. A new run may begin
-// before they are requeued, and by then they belong to recovery. l.mu must be held.
-func (l *Lane) markStale(s sdk.Stream) {
+// markStale keeps the buffered spans of dropped streams from being resent. A new run may
+// begin before they are requeued, and by then they belong to recovery. l.mu must be held.
+func (l *Lane) markStale() {
 	mark := func(p *piece) {
 		for i, sp := range p.batch.Spans {
-			p.stale[i] = p.stale[i] || sp.Stream == s
+			p.stale[i] = p.stale[i] || l.stream(sp.Stream).dropped
 		}
 	}
 	for _, p := range l.queue {
@@ -113,11 +118,4 @@ func (l *Lane) lowestOpenByStream() map[sdk.Stream]int64 {
 		}
 	}
 	return out
-}
-
-func (l *Lane) lowestOpen(s sdk.Stream) int64 {
-	if at, ok := l.lowestOpenByStream()[s]; ok {
-		return at
-	}
-	return sdk.MaxPosition
 }

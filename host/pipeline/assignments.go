@@ -2,6 +2,8 @@ package pipeline
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/twg-io/twg/host/ackgate"
@@ -36,13 +38,15 @@ type assignments struct {
 
 // assignmentHooks connect assignments to the other owners. They run on the loop.
 type assignmentHooks struct {
-	source               func() *source // the current one, or nil
-	runStarted, runEnded func(*stream)
+	source     func() *source // the current one, or nil
+	runStarted func(*stream)
+	runsEnded  func(map[uint64]*stream)
 }
 
 // laneCoverage is what starts and revokes need from secondaries, off the loop.
 type laneCoverage interface {
 	laneNames() []string
+	dropStreams([]sdk.Stream)
 	recordCoverage(context.Context)
 }
 
@@ -60,7 +64,7 @@ func (a *assignments) count() int { return len(a.streams) }
 func (a *assignments) isCurrent(st *stream) bool { return a.streams[st.assignment.Stream] == st }
 
 // awaitsReceipts reports whether a revoke or a gap is waiting for batches in flight.
-func (a *assignments) awaitsReceipts() bool { return a.revoking() || len(a.gapped) > 0 }
+func (a *assignments) awaitsReceipts() bool { return len(a.revokes) > 0 || len(a.gapped) > 0 }
 
 // add accepts newly assigned streams and starts them.
 func (a *assignments) add(src *source, as []sdk.Assignment) {
@@ -78,22 +82,20 @@ func (a *assignments) add(src *source, as []sdk.Assignment) {
 	a.start(src, streams, false)
 }
 
-// drop ends an assignment. The gate forgets its run before anything new is
-// acquired, and nothing of that run is sent again.
-func (a *assignments) drop(st *stream) {
-	a.endRun(st)
-	if a.isCurrent(st) {
-		delete(a.streams, st.assignment.Stream)
-		a.droppedAt = time.Now()
+// drop ends assignments. The gate forgets their runs before anything new is
+// acquired, and nothing of those runs is sent again.
+func (a *assignments) drop(streams ...*stream) {
+	a.endRuns(streams...)
+	for _, st := range streams {
+		if a.isCurrent(st) {
+			delete(a.streams, st.assignment.Stream)
+			a.droppedAt = time.Now()
+		}
+		a.unkey(st)
 	}
-	a.unkey(st)
 }
 
-func (a *assignments) dropAll() {
-	for _, st := range a.streams {
-		a.drop(st)
-	}
-}
+func (a *assignments) dropAll() { a.drop(slices.Collect(maps.Values(a.streams))...) }
 
 func (a *assignments) dropUnstarted() {
 	for _, st := range a.streams {
@@ -104,12 +106,11 @@ func (a *assignments) dropUnstarted() {
 }
 
 func (a *assignments) dropLost(runs []uint64) {
-	for _, run := range runs {
-		if st := a.byRun[run]; st != nil {
-			a.log.Warn("stream lost", "stream", st.key.String())
-			a.drop(st)
-		}
+	lost := a.ofRuns(runs)
+	for _, st := range lost {
+		a.log.Warn("stream lost", "stream", st.key.String())
 	}
+	a.drop(lost...)
 }
 
 // giveUp drops a stream that the source no longer has. It is assigned again if the

@@ -81,11 +81,19 @@ func (p *Pipeline) onRunStarted(st *stream) {
 	p.secondaries.beginStream(st.key, st.began)
 }
 
-func (p *Pipeline) onRunEnded(st *stream) {
-	p.health.budget.Leave(st.load)
-	st.load = nil
-	p.out.dropRun(st.run)
-	p.secondaries.dropStream(st.key)
+func (p *Pipeline) onRunsEnded(runs map[uint64]*stream) {
+	var dropped, shelved []sdk.Stream
+	for _, st := range runs {
+		p.health.budget.Leave(st.load)
+		if st.load = nil; st.shelved {
+			shelved = append(shelved, st.key)
+		} else {
+			dropped = append(dropped, st.key)
+		}
+	}
+	p.out.dropRuns(runs)
+	p.secondaries.dropStreams(dropped)
+	p.secondaries.shelveStreams(shelved)
 }
 
 // onCommitted also advances the lanes, since a frontier can move without a receipt:

@@ -21,12 +21,12 @@ func (a *assignments) fenced(run uint64, epoch sdk.Epoch, reason string) {
 	}
 	st.fences = recentFences(st.fences)
 	if a.cfg.storeManaged() {
-		a.endRun(st)
+		a.endRuns(st)
 		a.halt(a.takenOver(st.key, reason))
 		return
 	}
 	if len(st.fences) >= maxFences {
-		a.endRun(st)
+		a.endRuns(st)
 		a.halt(fmt.Errorf("stream %s was fenced %d times within a minute: two hosts believe that they own it: this one (%s) and %v. Stop one of them. (%s)",
 			st.key, len(st.fences), a.cfg.Owner, st.owners, reason))
 		return

@@ -19,15 +19,11 @@ func (p *Pipeline) needsReceiptsNow() bool {
 	return p.health.paused() || p.stopping() || p.assigned.awaitsReceipts() || p.cfg.UntilCaughtUp && p.allReceived()
 }
 
-// manyStreams is the count at which a file source holds new streams back until
-// others are durable.
-const manyStreams = 3072
-
 // fileAge is how long the gating sink may currently take to fill a file. It is zero
 // while a prompt receipt matters more than a large file: to show that an outage or
-// a stall is over, to unblock the source, or to spare a secondary's buffer.
+// a stall is over, or to spare a secondary's buffer.
 func (p *Pipeline) fileAge() time.Duration {
-	if p.cfg.FileAge == 0 || p.health.inDoubt() || p.assigned.count() >= manyStreams || p.secondaries.wouldOverflow(p.out.unflushed.charge) {
+	if p.cfg.FileAge == 0 || p.health.inDoubt() || p.secondaries.wouldOverflow(p.out.unflushed.charge) {
 		return 0
 	}
 	return p.cfg.FileAge

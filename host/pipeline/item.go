@@ -77,10 +77,10 @@ func (it *item) span(s sdk.Stream, run uint64) int {
 	return slices.IndexFunc(it.batch.Spans, func(sp sdk.Span) bool { return sp.Run == run && sp.Stream == s })
 }
 
-// dropRun gives up on the spans of a run.
-func (it *item) dropRun(run uint64) {
+// dropRuns gives up on the spans of these runs.
+func (it *item) dropRuns(runs map[uint64]*stream) {
 	for i, s := range it.batch.Spans {
-		if s.Run == run {
+		if runs[s.Run] != nil {
 			it.left[i] = nil
 		}
 	}

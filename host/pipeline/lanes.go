@@ -50,9 +50,19 @@ func (sec *secondaries) beginStream(s sdk.Stream, position int64) {
 	}
 }
 
-func (sec *secondaries) dropStream(s sdk.Stream) {
+func (sec *secondaries) dropStreams(streams []sdk.Stream) {
 	for _, l := range sec.lanes {
-		l.Drop(s)
+		l.Drop(streams...)
+	}
+}
+
+// shelveStreams lets the working lanes deliver what they have of streams that may stay
+// unread for long. Recovery would take a window for each, however small.
+func (sec *secondaries) shelveStreams(streams []sdk.Stream) {
+	for _, l := range sec.lanes {
+		if !l.Status().Open {
+			l.Drop(streams...)
+		}
 	}
 }
 

@@ -107,10 +107,10 @@ func (o *outbound) send(it *item) {
 	}
 }
 
-// dropRun makes sure that nothing of a run is sent again.
-func (o *outbound) dropRun(run uint64) {
+// dropRuns makes sure that nothing of these runs is sent again.
+func (o *outbound) dropRuns(runs map[uint64]*stream) {
 	o.items = slices.DeleteFunc(o.items, func(it *item) bool {
-		it.dropRun(run)
+		it.dropRuns(runs)
 		return o.releaseIfDone(it)
 	})
 }

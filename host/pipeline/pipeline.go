@@ -42,7 +42,7 @@ func New(cfg Config) *Pipeline {
 	p.out = newOutbound(e, p.health.budget)
 	p.commits = newCommitter(e, p.gate, p.onCommitted)
 	p.assigned = newAssignments(e, p.gate, p.commits, p.secondaries, assignmentHooks{
-		source: p.in.current, runStarted: p.onRunStarted, runEnded: p.onRunEnded,
+		source: p.in.current, runStarted: p.onRunStarted, runsEnded: p.onRunsEnded,
 	})
 	p.shutdown.onBegin = p.assigned.dropUnstarted
 	p.secondaries.addLanes(p.health.budget)

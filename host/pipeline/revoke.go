@@ -14,24 +14,16 @@ type revoke struct {
 	streams  []*stream
 	runs     []uint64
 	deadline time.Time
+	timer    *time.Timer // wakes the loop at the deadline
 	done     chan struct{}
 }
 
 func (a *assignments) beginRevoke(src *source, runs []uint64, deadline time.Time, done chan struct{}) {
-	r := &revoke{src: src, runs: runs, deadline: deadline, done: done}
-	for _, id := range runs {
-		if st := a.byRun[id]; st != nil {
-			r.streams = append(r.streams, st)
-		}
-	}
+	r := &revoke{src: src, streams: a.ofRuns(runs), runs: runs, deadline: deadline, done: done}
 	a.log.Info("streams are being revoked", "streams", len(runs))
 	a.revokes = append(a.revokes, r)
-	if d := time.Until(deadline); d > 0 {
-		time.AfterFunc(d, a.box.nudge)
-	}
+	r.timer = time.AfterFunc(time.Until(deadline), a.box.nudge)
 }
-
-func (a *assignments) revoking() bool { return len(a.revokes) > 0 }
 
 // finishRevokes ends each revoke that is fully committed, out of time, or from a
 // source that is gone.
@@ -40,14 +32,19 @@ func (a *assignments) finishRevokes() {
 		if a.source() == r.src && time.Now().Before(r.deadline) && !a.fullyCommitted(r.streams) {
 			return false
 		}
-		for _, st := range r.streams {
-			if a.isCurrent(st) {
-				a.drop(st)
-			}
-		}
-		a.wg.Go(func() { a.handBack(r) })
+		a.finishRevoke(r)
 		return true
 	})
+}
+
+func (a *assignments) finishRevoke(r *revoke) {
+	r.timer.Stop()
+	streams := slices.DeleteFunc(r.streams, func(st *stream) bool { return !a.isCurrent(st) })
+	for _, st := range streams {
+		st.shelved = a.cfg.storeManaged()
+	}
+	a.drop(streams...)
+	a.wg.Go(func() { a.handBack(r) })
 }
 
 // fullyCommitted reports whether everything read from the streams is durable and
@@ -81,6 +78,7 @@ func (a *assignments) handBack(r *revoke) {
 // abandonRevokes unblocks the source's Revoking calls once the loop has ended.
 func (a *assignments) abandonRevokes() {
 	for _, r := range a.revokes {
+		r.timer.Stop()
 		close(r.done)
 	}
 }

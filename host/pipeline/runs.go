@@ -1,6 +1,7 @@
 package pipeline
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -12,6 +13,16 @@ import (
 
 // ofRun returns a run's stream, or nil if the run has ended.
 func (a *assignments) ofRun(run uint64) *stream { return a.byRun[run] }
+
+// ofRuns leaves out the runs that have ended.
+func (a *assignments) ofRuns(runs []uint64) (streams []*stream) {
+	for _, run := range runs {
+		if st := a.byRun[run]; st != nil {
+			streams = append(streams, st)
+		}
+	}
+	return streams
+}
 
 func (a *assignments) isRunning(run uint64) bool { return a.byRun[run] != nil }
 
@@ -41,18 +52,22 @@ func (a *assignments) beginRun(st *stream, name sdk.Stream, position int64, epoc
 	return c, nil
 }
 
-// endRun ends a stream's run, or the attempt to start one, but not its assignment.
-func (a *assignments) endRun(st *stream) {
-	st.starter = nil
-	if st.run == 0 {
-		return
+// endRuns ends the streams' runs, or the attempts to start one, but not their assignments.
+// One call for many is far cheaper than one for each, since it visits all that is in flight.
+func (a *assignments) endRuns(streams ...*stream) {
+	ended := map[uint64]*stream{}
+	for _, st := range streams {
+		if st.starter = nil; st.run != 0 {
+			a.gate.Forget(st.run)
+			delete(a.byRun, st.run)
+			ended[st.run] = st
+		}
 	}
-	a.gate.Forget(st.run)
-	delete(a.byRun, st.run)
-	a.runEnded(st)
-	st.run = 0
-	if st.idle.IsZero() {
-		st.idle = time.Now()
+	if len(ended) > 0 {
+		a.runsEnded(ended)
+	}
+	for _, st := range ended {
+		st.run, st.idle = 0, cmp.Or(st.idle, time.Now())
 	}
 }
 
@@ -63,7 +78,7 @@ func (a *assignments) restart(st *stream, prove bool) { a.restartAfter(st, prove
 // restartAfter is restart, delayed until ready is closed unless ready is nil.
 func (a *assignments) restartAfter(st *stream, prove bool, ready <-chan struct{}) {
 	run := st.run
-	a.endRun(st)
+	a.endRuns(st)
 	src := a.source()
 	if !src.isOpen() {
 		return // the next source assigns it again

@@ -63,7 +63,7 @@ func (p *Pipeline) drained() bool {
 		}
 		return true
 	}
-	return p.out.drained() && !p.commits.busy && !p.assigned.revoking() && p.doneCommitting()
+	return p.out.drained() && !p.commits.busy && p.doneCommitting()
 }
 
 // doneCommitting reports whether a stop has committed all it can. The next start

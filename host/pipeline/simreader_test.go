@@ -85,6 +85,9 @@ func (r *simReader) group() {
 				r.ev.Fail(errors.New("killed"))
 				return
 			}
+			if r.s.faultNow(who, 12, "shelved") {
+				r.shelve(who)
+			}
 		case r.s.faultNow(who, 12, "revoked"):
 			r.revoke(who)
 		case r.s.faultNow(who, 20, "lost"):
@@ -165,6 +168,23 @@ func (r *simReader) revoke(who string) {
 		r.ev.Revoking(r.ctx, runs, time.Now().Add(r.s.within(who, 20*time.Second)))
 	}
 	r.disown(ps)
+}
+
+// shelve gives up named streams, as a source with many files does, and announces them
+// again later.
+func (r *simReader) shelve(who string) {
+	r.s.mu.Lock()
+	var runs []uint64
+	for _, p := range r.s.alive() {
+		if x := r.of[p.simLog]; x != nil && !x.halted && r.s.roll(who, 2) == 0 {
+			runs, x.halted = append(runs, x.id), true
+			delete(r.told, p.simLog)
+		}
+	}
+	r.s.mu.Unlock()
+	if len(runs) > 0 {
+		r.ev.Revoking(r.ctx, runs, time.Now().Add(r.s.within(who, 20*time.Second)))
+	}
 }
 
 func (r *simReader) lose(who string) {

@@ -110,8 +110,14 @@ func (s *starter) voids(i int) []coverage.Void {
 }
 
 // raiseFloors moves the lanes' live floors up to the start positions, which leaves
-// everything that raw already holds to recovery.
+// everything that raw already holds to recovery. So the lanes first let go of what they
+// still have of shelved streams.
 func (s *starter) raiseFloors(ctx context.Context) error {
+	keys := make([]sdk.Stream, len(s.names))
+	for i, n := range s.names {
+		keys[i] = n.Stream
+	}
+	s.owner.lanes.dropStreams(keys)
 	for _, name := range s.owner.lanes.laneNames() {
 		recs := make([]sdk.CoverageRecord, len(s.names))
 		for i, n := range s.names {

@@ -129,7 +129,7 @@ func (s *starter) unregister() {
 		if !s.owns(st) {
 			continue
 		}
-		s.owner.endRun(st)
+		s.owner.endRuns(st)
 		st.starter = s
 		if s.successors[i] != (sdk.Stream{}) {
 			st.gap, st.successor = s.gaps[i], s.successors[i]
