@@ -14,9 +14,9 @@ const (
 	// maxHeld bounds the streams that the host carries, as long as there are
 	// some that it can be asked to forget.
 	maxHeld = 4096
-	// giveUpTime bounds how long the host may take to forget streams that
-	// have nothing in flight.
-	giveUpTime = 30 * time.Second
+	// giveUpTime bounds how long the host may take to make streams durable and forget
+	// them. It outlasts an outage of the sink: what the host holds may be deleted here.
+	giveUpTime = 24 * time.Hour
 	// gather lets streams that can be given up come together: each round costs
 	// the sink a commit for those that take their place.
 	gather = 200 * time.Millisecond
@@ -61,7 +61,7 @@ func assignments(streams []sdk.Stream) []sdk.Assignment {
 	return out
 }
 
-// giveUp asks the host to drop runs that have nothing in flight.
+// giveUp asks the host to drop runs, once what was delivered of them is durable.
 func (r *reader) giveUp(ctx context.Context, runs []uint64) error {
 	err := r.events.Revoking(ctx, runs, time.Now().Add(giveUpTime))
 	if ctx.Err() != nil {
@@ -104,12 +104,22 @@ func (t *table) next(ctx context.Context, most int) (streams []sdk.Stream, leavi
 }
 
 // leave picks runs for the host to give up: those of files that are gone and,
-// if room is needed, those that have nothing to read. All that was delivered
-// of them is durable. The table is locked.
-func (t *table) leave(needRoom bool) (runs []uint64) {
+// if room is needed, those that have nothing to read. It takes runs that are not
+// durable yet only if nothing else can go on, because the host then flushes its sink.
+// The table is locked.
+func (t *table) leave(needRoom bool) []uint64 {
+	runs := t.pick(func(f *file) bool { return f.durable >= f.next && (f.ended || needRoom) })
+	if len(runs) == 0 && needRoom && t.unstarted == 0 && t.behind <= 1 { // the last one waits for the next: see finish
+		return t.pick(func(f *file) bool { return !f.ended })
+	}
+	return runs
+}
+
+// pick marks idle files as leaving, and returns their runs.
+func (t *table) pick(such func(*file) bool) (runs []uint64) {
 	for f := range t.held {
-		idle := f.state == started && f.caught && f.turn == nil && !f.queued && !f.leaving && !f.gapped && !f.postponed && f.durable >= f.next
-		if idle && (f.ended || needRoom) {
+		idle := f.state == started && f.caught && f.turn == nil && !f.queued && !f.leaving && !f.gapped && !f.postponed
+		if idle && such(f) {
 			f.leaving = true
 			runs = append(runs, f.run)
 		}
@@ -124,12 +134,8 @@ func (t *table) leave(needRoom bool) (runs []uint64) {
 func (t *table) stillLeaving(runs []uint64) (left []uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	asked := map[uint64]bool{}
-	for _, id := range runs {
-		asked[id] = true
-	}
-	for f := range t.held {
-		if f.state == started && f.leaving && asked[f.run] {
+	for _, f := range t.running(runs) {
+		if f.leaving {
 			left = append(left, f.run)
 		}
 	}

@@ -32,9 +32,9 @@ type host struct {
 	lastRun uint64
 	runs    map[uint64]*hostRun
 	store   map[sdk.Stream]*kept
-	// holding: nothing is called durable.
-	holding bool
-	most    int // streams at a time
+	// holding: nothing is called durable, unless the host flushes what is revoked.
+	holding, flushes bool
+	most             int // streams at a time
 	// announcements are the sizes of those so far.
 	announcements []int
 	// mostHeld is how many streams the source lets the host carry; 0: as always.
@@ -254,6 +254,7 @@ func (h *host) commit(r sdk.Reader, m sdk.Mark) {
 func (h *host) commitAll() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	defer h.notify()
 	for id, r := range h.runs {
 		h.commit(h.reader, sdk.Mark{Stream: r.stream, Run: id, Next: r.next})
 	}
@@ -302,10 +303,40 @@ func (h *host) begin(assigned sdk.Stream) sdk.Start {
 }
 
 // Revoking implements sdk.Events.
-func (h *host) Revoking(ctx context.Context, runs []uint64, _ time.Time) error {
+func (h *host) Revoking(ctx context.Context, runs []uint64, deadline time.Time) error {
+	if err := h.makeDurable(ctx, runs, deadline); err != nil {
+		return err
+	}
 	err := h.reader.Drop(ctx, runs)
 	h.Lost(runs)
 	return err
+}
+
+// makeDurable commits runs, once the host is not holding, or gives up at the deadline.
+func (h *host) makeDurable(ctx context.Context, runs []uint64, deadline time.Time) error {
+	late := time.After(time.Until(deadline))
+	for {
+		h.mu.Lock()
+		able, changed, reader := !h.holding || h.flushes, h.changed, h.reader
+		var marks []sdk.Mark
+		for _, id := range runs {
+			if r := h.runs[id]; r != nil {
+				marks = append(marks, sdk.Mark{Stream: r.stream, Run: id, Next: r.next})
+			}
+		}
+		h.mu.Unlock()
+		if able {
+			reader.Commit(ctx, marks)
+			return nil
+		}
+		select {
+		case <-changed:
+		case <-late:
+			return nil
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
 }
 
 // Lost implements sdk.Events.

@@ -102,6 +102,9 @@ func (r *reader) lag(tn *turn, end int64) {
 	r.events.Lag([]sdk.Lag{{Stream: tn.name, Run: tn.run, End: end, AtMS: time.Now().UnixMilli()}})
 }
 
+// settleTime bounds how long a halt is put off.
+const settleTime = 30 * time.Second
+
 // settle has the host make durable what was read of a file that halts the
 // pipeline: it drops what is in flight when its source fails.
 func (r *reader) settle(ctx context.Context, tn *turn, cause error) {
@@ -110,5 +113,5 @@ func (r *reader) settle(ctx context.Context, tn *turn, cause error) {
 	}
 	// Without the stream the host might think that it has caught up.
 	r.events.Topics([]sdk.Topic{{Name: tn.name.Topic, Presence: sdk.TopicPending, Reason: "it cannot be read to its end"}})
-	_ = r.events.Revoking(ctx, []uint64{tn.run}, time.Now().Add(giveUpTime)) // the cause is what matters
+	_ = r.events.Revoking(ctx, []uint64{tn.run}, time.Now().Add(settleTime)) // the cause is what matters
 }

@@ -6,6 +6,9 @@ import (
 	"slices"
 	"testing"
 	"testing/synctest"
+	"time"
+
+	"github.com/twg-io/twg/sdk"
 )
 
 // TestManyFiles: the host carries a bounded number of streams at a time, files
@@ -39,7 +42,7 @@ func TestManyFiles(t *testing.T) {
 	h.await("00/00000", "file 0", "more")
 }
 
-// TestNothingDurable: with nothing durable no stream can be given up; the host
+// TestNothingDurable: while nothing becomes durable no stream is given up; the host
 // is told about no more than it can carry, and goes on when something is.
 func TestNothingDurable(t *testing.T) {
 	dir := t.TempDir()
@@ -67,6 +70,57 @@ func TestNothingDurable(t *testing.T) {
 	h.mu.Unlock()
 	h.commitAll()
 	h.until("all files", func() bool { return len(h.store) == files })
+}
+
+// numbered writes files of one line, and returns the lines.
+func numbered(t *testing.T, dir string, files int) (lines []string) {
+	for i := range files {
+		lines = append(lines, fmt.Sprint(i))
+		put(t, dir, fmt.Sprint(i, ".log"), fmt.Sprintln(i))
+	}
+	return lines
+}
+
+func TestMoreFilesThanFitDoNotWaitForASinkThatSealsLate(t *testing.T) {
+	scene(t, "a revoke makes it seal", func(t *testing.T, h *host, dir string) {
+		want := numbered(t, dir, 100)
+		h.holding, h.flushes, h.mostHeld = true, true, 10
+		h.open(dir, logs)
+		elapse(time.Second)
+		h.has(want...)
+		if len(h.announcements) > 12 {
+			t.Errorf("sealed for few files at a time: %v", h.announcements)
+		}
+	})
+}
+
+func TestFilesGivenUpBeforeTheyWereDurableAreReadAgain(t *testing.T) {
+	scene(t, "after a long outage", func(t *testing.T, h *host, dir string) {
+		want := numbered(t, dir, 30)
+		h.holding, h.mostHeld = true, 10
+		h.open(dir, logs+`,"poll_interval":"1h"`)
+		elapse(giveUpTime - time.Minute)
+		h.mu.Lock()
+		if len(h.announcements) != 1 {
+			t.Errorf("announced during the outage: %v", h.announcements)
+		}
+		var lost []sdk.Stream // what the host has of these is not durable
+		for _, r := range h.runs {
+			if r.next > 0 {
+				lost = append(lost, r.stream)
+			}
+		}
+		for _, s := range lost {
+			h.store[s] = &kept{}
+		}
+		h.mu.Unlock()
+		elapse(2 * time.Minute)
+		h.mu.Lock()
+		h.holding = false
+		h.mu.Unlock()
+		h.commitAll()
+		h.has(want...)
+	})
 }
 
 func TestFilesOfOneLookAreAnnouncedTogether(t *testing.T) {

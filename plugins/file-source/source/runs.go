@@ -98,10 +98,7 @@ func (t *table) end(f *file, turns []*turn) []*turn {
 func (t *table) drop(ctx context.Context, runs []uint64) error {
 	var turns []*turn
 	t.locked(func() {
-		for f := range t.held {
-			if f.state != started || !slices.Contains(runs, f.run) {
-				continue
-			}
+		for _, f := range t.running(runs) {
 			turns = t.end(f, turns)
 			if f.leaving {
 				t.release(f)
@@ -109,6 +106,20 @@ func (t *table) drop(ctx context.Context, runs []uint64) error {
 		}
 	})
 	return waitFor(ctx, turns)
+}
+
+// running are the files whose runs are among these. The table is locked.
+func (t *table) running(runs []uint64) (files []*file) {
+	asked := map[uint64]bool{}
+	for _, id := range runs {
+		asked[id] = true
+	}
+	for f := range t.held {
+		if f.state == started && asked[f.run] {
+			files = append(files, f)
+		}
+	}
+	return files
 }
 
 // release takes back a file that the host was asked to give up. The table is
@@ -120,7 +131,7 @@ func (t *table) release(f *file) {
 	switch {
 	case f.gone, f.ended:
 		t.forget(f)
-	case f.dirty:
+	case f.dirty, f.durable < f.next:
 		t.wait(f)
 	}
 }
