@@ -90,7 +90,7 @@ func (st *Store) bump(ctx context.Context, conn *pgx.Conn, owner string, streams
 		if err != nil {
 			return err
 		}
-		var e epochs
+		b := keyedBatch()
 		issued := map[sdk.Stream]sdk.Acquired{}
 		for _, k := range distinct(streams) {
 			s, ok := found[k]
@@ -99,15 +99,13 @@ func (st *Store) bump(ctx context.Context, conn *pgx.Conn, owner string, streams
 			}
 			a := sdk.Acquired{Stream: k, Epoch: sdk.Epoch{Number: s.epoch.Number + 1}, Previous: s.owner}
 			rand.Read(a.Epoch.Token[:]) // never fails
-			e.add(s.id, a.Epoch)
+			b.Queue("update "+st.t.streams+" set epoch = $2, token = $3, owner = $4 where id = $1", s.id, int64(a.Epoch.Number), a.Epoch.Token, owner)
 			issued[k] = a
 		}
 		for _, k := range streams {
 			out = append(out, issued[k])
 		}
-		_, err = tx.Exec(ctx, "update "+st.t.streams+" s set epoch = w.epoch, token = w.token, owner = $4 from unnest($1::uuid[], $2::bigint[], $3::uuid[]) w (id, epoch, token) where s.id = w.id",
-			e.ids, e.numbers, e.tokens, owner)
-		return err
+		return tx.SendBatch(ctx, b).Close()
 	})
 	return out, err
 }

@@ -29,9 +29,9 @@ func (st *Store) evict(ctx context.Context, conn *pgx.Conn, keep [16]byte, ids [
 	for {
 		var told int
 		var left int32
-		err := conn.QueryRow(ctx, st.t.expand(`select count(pg_terminate_backend(x.pid)), coalesce(min(x.pid), 0) from (select distinct b.pid from {backends} b
+		err := forEach(ctx, conn, st.t.expand(`select count(pg_terminate_backend(x.pid)), coalesce(min(x.pid), 0) from (select distinct b.pid from {backends} b
 			join pg_stat_activity a on a.pid = b.pid and a.backend_start = b.started
-			where b.stream = any($1) and b.session <> $2 and b.pid <> pg_backend_pid() and `+stillInSession+`) x`), ids, keep).Scan(&told, &left)
+			where b.stream = any($1) and b.session <> $2 and b.pid <> pg_backend_pid() and `+stillInSession+`) x`), []any{ids, keep}, []any{&told, &left}, func() error { return nil })
 		if err != nil {
 			return fmt.Errorf("end the backends of an older owner: %w", err)
 		}
@@ -117,7 +117,7 @@ func (st *Store) register(ctx context.Context, tx pgx.Tx, session [16]byte, clai
 		ids = append(ids, s.id)
 	}
 	_, err = tx.Exec(ctx, st.t.expand(`with gone as (delete from {backends} where ctid in (select b.ctid from {backends} b
-			where not exists (select from pg_stat_activity a where a.pid = b.pid and coalesce(a.backend_start, b.started) = b.started) for update skip locked))
+			where b.stream = any($2) and not exists (select from pg_stat_activity a where a.pid = b.pid and coalesce(a.backend_start, b.started) = b.started) for update skip locked))
 		insert into {backends} (pid, started, session, stream) select pg_backend_pid(), a.backend_start, $1, s
 			from pg_stat_activity a, unnest($2::uuid[]) s where a.pid = pg_backend_pid()
 		on conflict (stream, pid, started) do update set session = excluded.session`), session, ids)

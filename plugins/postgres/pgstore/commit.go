@@ -39,7 +39,7 @@ var (
 // still open, unless the connection is gone.
 func (st *Store) Commit(ctx context.Context, conn *pgx.Conn, changes []*Change) error {
 	slices.SortFunc(changes, func(a, b *Change) int { return bytes.Compare(a.State.id[:], b.State.id[:]) })
-	b := &pgx.Batch{}
+	b := keyedBatch()
 	if st.table.Typed {
 		st.queueSole(b, changes)
 	}
@@ -121,7 +121,8 @@ func (st *Store) queue(b *pgx.Batch, c *Change) {
 
 // queueCheck queues the statement that fails unless every epoch is current,
 // every interval is there and no row lies below a raw floor. The share lock makes
-// an Acquire wait for the commit or the commit see what it has issued.
+// an Acquire wait for the commit or the commit see what it has issued. Subqueries hide
+// the arrays' lengths from the planner, which would otherwise plan each commit anew.
 func (st *Store) queueCheck(b *pgx.Batch, changes []*Change) {
 	e := epochs{ids: []streamID{}} // not null, where there are none
 	covered := []streamID{}
@@ -133,12 +134,14 @@ func (st *Store) queueCheck(b *pgx.Batch, changes []*Change) {
 			covered, from, next = append(covered, c.State.id), append(from, i.From), append(next, i.Next)
 		}
 	}
-	b.Queue(st.t.expand(`with locked as materialized (select id, epoch, token, raw_floor from {streams} where id = any($1) order by id for share)
+	b.Queue(st.t.expand(`with locked as materialized (select (s.epoch, s.token) = (w.epoch, w.token) as current, s.raw_floor > w.floor as pruned
+			from unnest((select $1::uuid[]), (select $2::bigint[]), (select $3::uuid[]), (select $10::bigint[])) w (id, epoch, token, floor),
+			lateral (select epoch, token, raw_floor from {streams} where id = w.id for share) s)
 		select (case
-			when $9::boolean and (select count(*) from locked join unnest($1::uuid[], $2::bigint[], $3::uuid[]) w (id, epoch, token) using (id, epoch, token)) <> cardinality($1) then '`+wordFenced+`'
-			when (select count(*) from {coverage} c join unnest($4::uuid[], $5::bigint[], $6::bigint[]) w (stream, from_position, next_position) using (stream, from_position, next_position)
-				where c.lane = 'raw' and c.reason = '') <> cardinality($4) then '`+wordMoved+`'
-			when exists (select from locked join unnest($1::uuid[], $10::bigint[]) w (id, floor) using (id) where raw_floor > w.floor) then '`+wordMoved+`'
+			when $9::boolean and (select count(*) from locked where current) <> cardinality($1) then '`+wordFenced+`'
+			when exists (select from unnest((select $4::uuid[]), (select $5::bigint[]), (select $6::bigint[])) w (stream, f, n) where w.n is distinct from
+				(select next_position from {coverage} where stream = w.stream and lane = 'raw' and reason = '' and from_position = w.f)) then '`+wordMoved+`'
+			when exists (select from locked where pruned) then '`+wordMoved+`'
 			when coalesce(pg_relation_filenode($7::oid::regclass)::bigint,
 				(select sum(pg_relation_filenode(relid)::bigint)::bigint from pg_partition_tree($7::oid::regclass))) is distinct from nullif($8::bigint, 0) then '`+wordReplaced+`'
 			when current_setting('synchronous_commit') not in ('on', 'remote_apply') then '`+wordUnsynced+`'

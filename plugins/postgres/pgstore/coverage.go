@@ -55,14 +55,10 @@ func (i interval) addRawTo(set *coverage.Set, floor int64) {
 
 // rows reads what is stored of streams, and checks it.
 func (st *Store) rows(ctx context.Context, q querier, lane string, names map[streamID]sdk.Stream) (out []interval, err error) {
-	rows, err := q.Query(ctx, "select stream, reason, from_position, next_position, crc from "+st.t.coverage+
-		" where stream = any($1) and lane = $2 order by stream, reason, from_position", slices.Collect(maps.Keys(names)), lane)
-	if err != nil {
-		return nil, err
-	}
+	sql := "select stream, reason, from_position, next_position, crc from " + st.t.coverage + " where stream = any($1) and lane = $2 order by stream, reason, from_position"
 	var i interval
 	var crc int32
-	_, err = pgx.ForEachRow(rows, []any{&i.stream, &i.reason, &i.From, &i.Next, &crc}, func() error {
+	err = forEach(ctx, q, sql, []any{slices.Collect(maps.Keys(names)), lane}, []any{&i.stream, &i.reason, &i.From, &i.Next, &crc}, func() error {
 		if k := names[i.stream]; crc != intervalSum(k, lane, i.reason, i.Interval) {
 			return st.damaged(st.t.coverage, i.stream, k, fmt.Sprintf("[%d,%d)", i.From, i.Next))
 		}

@@ -49,16 +49,13 @@ func (st *Store) Cursors(ctx context.Context, conn *pgx.Conn, streams []sdk.Stre
 		if err != nil {
 			return err
 		}
+		b := keyedBatch()
 		for _, k := range streams {
-			c, ok, err := st.cursor(ctx, tx, k, found[k].id, sets[found[k].id])
-			if err != nil {
-				return err
-			}
-			if ok {
-				out = append(out, c)
+			if s, ok := found[k]; ok {
+				st.queueCursor(b, k, s.id, sets[s.id], &out)
 			}
 		}
-		return nil
+		return tx.SendBatch(ctx, b).Close()
 	})
 	if err != nil {
 		return nil, fmt.Errorf("read cursors: %w", err)
@@ -66,20 +63,22 @@ func (st *Store) Cursors(ctx context.Context, conn *pgx.Conn, streams []sdk.Stre
 	return out, nil
 }
 
-func (st *Store) cursor(ctx context.Context, q querier, k sdk.Stream, id streamID, set *coverage.Set) (sdk.Cursor, bool, error) {
+// queueCursor appends a stream's cursor to out, if it has one.
+func (st *Store) queueCursor(b *pgx.Batch, k sdk.Stream, id streamID, set *coverage.Set, out *[]sdk.Cursor) {
 	frontier := int64(0)
 	if set != nil {
 		frontier = set.FirstHole()
 	}
-	c := sdk.Cursor{Stream: k}
-	var crc int32
-	err := q.QueryRow(ctx, "select position, token, crc from "+st.t.cursors+" where stream = $1 and position <= $2 order by position desc limit 1", id, frontier).
-		Scan(&c.Position, &c.Token, &crc)
-	switch {
-	case err == pgx.ErrNoRows:
-		return c, false, nil
-	case err == nil && crc != cursorSum(k, c):
-		err = st.damaged(st.t.cursors, id, k, fmt.Sprintf("of position %d", c.Position))
-	}
-	return c, err == nil, err
+	b.Queue("select position, token, crc from "+st.t.cursors+" where stream = $1 and position <= $2 order by position desc limit 1", id, frontier).Query(func(rows pgx.Rows) error {
+		c := sdk.Cursor{Stream: k}
+		var crc int32
+		_, err := pgx.ForEachRow(rows, []any{&c.Position, &c.Token, &crc}, func() error {
+			if crc != cursorSum(k, c) {
+				return st.damaged(st.t.cursors, id, k, fmt.Sprintf("of position %d", c.Position))
+			}
+			*out = append(*out, c)
+			return nil
+		})
+		return err
+	})
 }

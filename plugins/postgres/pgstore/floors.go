@@ -19,7 +19,8 @@ func (st *Store) queueFloors(b *pgx.Batch, lane string, floors map[streamID]int6
 		}
 	}
 	if len(ids) > 0 {
-		b.Queue("update "+st.t.floors+" f set live_floor = u.floor from unnest($1::uuid[], $2::bigint[]) u (stream, floor) where f.stream = u.stream and f.lane = $3 and f.live_floor < u.floor",
+		b.Queue(st.t.expand(`insert into {floors} as f (stream, live_floor, lane) select *, $3 from unnest($1::uuid[], $2::bigint[])
+			on conflict (stream, lane) do update set live_floor = excluded.live_floor where f.live_floor < excluded.live_floor`),
 			ids, to, lane)
 	}
 }
@@ -30,14 +31,11 @@ func (st *Store) Floors(ctx context.Context, conn *pgx.Conn, lane string, stream
 	if err != nil {
 		return nil, fmt.Errorf("read floors of lane %s: %w", lane, err)
 	}
-	rows, err := conn.Query(ctx, "select stream, live_floor from "+st.t.floors+" where stream = any($1) and lane = $2", idsOf(found), lane)
-	if err != nil {
-		return nil, fmt.Errorf("read floors of lane %s: %w", lane, err)
-	}
+	sql := "select stream, live_floor from " + st.t.floors + " where stream = any($1) and lane = $2"
 	live := map[streamID]int64{}
 	var id streamID
 	var at int64
-	_, err = pgx.ForEachRow(rows, []any{&id, &at}, func() error {
+	err = forEach(ctx, conn, sql, []any{idsOf(found), lane}, []any{&id, &at}, func() error {
 		live[id] = at
 		return nil
 	})

@@ -109,15 +109,13 @@ func (st *Store) lockLane(ctx context.Context, tx pgx.Tx, lane string, ids []str
 
 // queueLane stores what has changed in the sets.
 func (st *Store) queueLane(b *pgx.Batch, lane string, names map[streamID]sdk.Stream, ids []streamID, sets map[streamID]*laneSet) {
-	var gone, put intervalColumns
+	var put intervalColumns
 	for _, id := range ids {
-		g, p := sets[id].changes(id)
-		gone.add(g)
-		put.add(p)
-	}
-	if len(gone.stream) > 0 {
-		b.Queue("delete from "+st.t.coverage+" c using unnest($2::uuid[], $3::text[], $4::bigint[]) g (stream, reason, from_position) where c.lane = $1 and c.stream = g.stream and c.reason = g.reason and c.from_position = g.from_position",
-			lane, gone.stream, gone.reason, gone.from)
+		gone, changed := sets[id].changes(id)
+		for _, g := range gone {
+			b.Queue("delete from "+st.t.coverage+" where stream = $1 and lane = $2 and reason = $3 and from_position = $4", id, lane, g.reason, g.From)
+		}
+		put.add(changed)
 	}
 	if len(put.stream) > 0 {
 		b.Queue("insert into "+st.t.coverage+" (lane, stream, reason, from_position, next_position, crc) select $1, * from unnest($2::uuid[], $3::text[], $4::bigint[], $5::bigint[], $6::integer[])"+

@@ -13,6 +13,28 @@ type querier interface {
 	Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error)
 	Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error)
 	QueryRow(ctx context.Context, sql string, args ...any) pgx.Row
+	SendBatch(ctx context.Context, b *pgx.Batch) pgx.BatchResults
+}
+
+// keyedBatch begins a batch whose statements find their rows by index, as do the later
+// ones of its transaction. The server keeps a plan while the tables grow, and one made for
+// a few streams would read all of thousands for each. For the same reason, statements look
+// up each element of an array in a subquery rather than join it. Compiling is off because
+// the scans that remain now count as expensive.
+func keyedBatch() *pgx.Batch {
+	b := &pgx.Batch{}
+	b.Queue("select set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true)")
+	return b
+}
+
+// forEach runs a query in a keyedBatch, and calls f once each row is in into.
+func forEach(ctx context.Context, q querier, sql string, args, into []any, f func() error) error {
+	b := keyedBatch()
+	b.Queue(sql, args...).Query(func(rows pgx.Rows) error {
+		_, err := pgx.ForEachRow(rows, into, f)
+		return err
+	})
+	return q.SendBatch(ctx, b).Close()
 }
 
 // begin begins a transaction of the store. It holds rows that others wait for,

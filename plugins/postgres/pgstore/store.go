@@ -9,8 +9,6 @@ package pgstore
 import (
 	"context"
 
-	"github.com/jackc/pgx/v5"
-
 	"github.com/twg-io/twg/plugins/postgres/copyrow"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/ledger"
@@ -58,30 +56,35 @@ type lock string
 
 const (
 	noLock    lock = ""
-	forShare  lock = "for share of s"
-	forUpdate lock = "for update of s"
+	forShare  lock = "for share"
+	forUpdate lock = "for update"
 )
 
 // find reads the rows of streams; a stream that has none is not in the result.
 // Locks are taken in the order of the ids.
 func (st *Store) find(ctx context.Context, q querier, streams []sdk.Stream, l lock) (map[sdk.Stream]stream, error) {
 	n := columnsOf(streams)
-	rows, err := q.Query(ctx, `select s.cluster, s.topic, s.incarnation, s.partition, s.id, s.epoch, s.token, s.owner, s.raw_floor from `+st.t.streams+` s
-		where s.target = $1 and (s.cluster, s.topic, s.incarnation, s.partition) in (select * from unnest($2::text[], $3::text[], $4::text[], $5::integer[]))
-		order by s.id `+string(l), st.target, n.cluster, n.topic, n.incarnation, n.partition)
-	if err != nil {
-		return nil, err
-	}
 	out := map[sdk.Stream]stream{}
 	var k sdk.Stream
 	var s stream
 	var epoch int64
-	_, err = pgx.ForEachRow(rows, []any{&k.Cluster, &k.Topic, &k.Incarnation, &k.Partition, &s.id, &epoch, &s.epoch.Token, &s.owner, &s.floor}, func() error {
+	into := []any{&k.Cluster, &k.Topic, &k.Incarnation, &k.Partition, &s.id, &epoch, &s.epoch.Token, &s.owner, &s.floor}
+	err := forEach(ctx, q, st.t.expand(findSQL(l)), []any{st.target, n.cluster, n.topic, n.incarnation, n.partition}, into, func() error {
 		s.epoch.Number = uint64(epoch)
 		out[k] = s
 		return nil
 	})
 	return out, err
+}
+
+func findSQL(l lock) string {
+	const columns = "select s.cluster, s.topic, s.incarnation, s.partition, s.id, s.epoch, s.token, s.owner, s.raw_floor "
+	const named = `from unnest($2::text[], $3::text[], $4::text[], $5::integer[]) w (c, t, i, p),
+		lateral (select * from {streams} where (target, cluster, topic, incarnation, partition) = ($1, w.c, w.t, w.i, w.p) limit 1) s`
+	if l == noLock {
+		return columns + named
+	}
+	return columns + "from (select s.id " + named + " order by 1) k, lateral (select * from {streams} where id = k.id " + string(l) + ") s"
 }
 
 // ensure makes the rows of streams that have none.

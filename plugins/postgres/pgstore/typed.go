@@ -50,15 +50,11 @@ func (st *Store) Refresh(ctx context.Context, conn *pgx.Conn, states []*State) e
 	for _, s := range states {
 		s.taken, s.noted, byID[s.id] = &coverage.Set{}, nil, append(byID[s.id], s)
 	}
-	rows, err := conn.Query(ctx, "select stream, lane, reason, from_position, next_position, crc from "+st.t.coverage+
-		" where stream = any($1) and lane in ('', 'raw')", slices.Collect(maps.Keys(byID)))
-	if err != nil {
-		return err
-	}
+	sql := "select stream, lane, reason, from_position, next_position, crc from " + st.t.coverage + " where stream = any($1) and lane in ('', 'raw')"
 	var i interval
 	var lane string
 	var crc int32
-	_, err = pgx.ForEachRow(rows, []any{&i.stream, &lane, &i.reason, &i.From, &i.Next, &crc}, func() error {
+	return forEach(ctx, conn, sql, []any{slices.Collect(maps.Keys(byID))}, []any{&i.stream, &lane, &i.reason, &i.From, &i.Next, &crc}, func() error {
 		for _, s := range byID[i.stream] {
 			if crc != intervalSum(s.Stream, lane, i.reason, i.Interval) {
 				return st.damaged(st.t.coverage, i.stream, s.Stream, fmt.Sprintf("[%d,%d)", i.From, i.Next))
@@ -67,7 +63,6 @@ func (st *Store) Refresh(ctx context.Context, conn *pgx.Conn, states []*State) e
 		}
 		return nil
 	})
-	return err
 }
 
 func (s *State) take(lane string, i interval) {
@@ -102,10 +97,10 @@ func (st *Store) queueSole(b *pgx.Batch, changes []*Change) {
 	}
 }
 
-const soleSQL = `select (case when exists (select from {coverage} c join unnest($1::uuid[], $2::bigint[], $3::bigint[]) w (stream, f, n) using (stream)
-			where c.lane in ('', 'raw') and c.reason = '' and c.from_position < w.n and c.next_position > w.f)
-		or cardinality($4::uuid[]) > (select count(*) from (select from {coverage} c join unnest($4::uuid[], $5::bigint[], $6::bigint[]) w (stream, from_position, next_position)
-			using (stream, from_position, next_position) where c.lane = '' for update of c) x)
+const soleSQL = `select (case when exists (select from unnest((select $1::uuid[]), (select $2::bigint[]), (select $3::bigint[])) w (stream, f, n),
+			lateral (select from {coverage} where stream = w.stream and lane in ('', 'raw') and reason = '' and from_position < w.n and next_position > w.f limit 1) c)
+		or cardinality($4::uuid[]) > (select count(*) from unnest((select $4::uuid[]), (select $5::bigint[]), (select $6::bigint[])) w (stream, f, n),
+			lateral (select from {coverage} where stream = w.stream and lane = '' and from_position = w.f and next_position = w.n for update) c)
 	then '` + wordMoved + `' else '1' end)::integer`
 
 func (s *State) endingAt(position int64) coverage.Interval {

@@ -3,7 +3,6 @@ package sink
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/twg-io/twg/plugins/postgres/pgdial"
 	"github.com/twg-io/twg/plugins/postgres/pgstore"
@@ -22,6 +21,7 @@ type lane struct {
 	out *rawtable.Writer
 
 	states map[pgstore.Claim]*pgstore.State
+	epochs map[sdk.Stream]sdk.Epoch // of each stream's latest claim
 	// staged transactions are still to go through the temporary table: where
 	// rows were there already, the next ones will probably be as well.
 	staged int
@@ -31,7 +31,7 @@ type lane struct {
 }
 
 func newLane(w *writer, cfg *config, o *opened, t *trouble.Tracker) *lane {
-	return &lane{w: w, cfg: cfg, db: o, trouble: t, states: map[pgstore.Claim]*pgstore.State{}}
+	return &lane{w: w, cfg: cfg, db: o, trouble: t, states: map[pgstore.Claim]*pgstore.State{}, epochs: map[sdk.Stream]sdk.Epoch{}}
 }
 
 func (l *lane) discard() { pgdial.Discard(l.db.conn) }
@@ -82,7 +82,7 @@ func (l *lane) claim(ctx context.Context, jobs []*sinkkit.Job) ([]*sinkkit.Job, 
 		}
 		for c, s := range states {
 			l.forget(c.Stream)
-			l.states[c] = s
+			l.states[c], l.epochs[c.Stream] = s, c.Epoch
 		}
 		jobs = l.answerFenced(jobs, fenced)
 	}
@@ -91,15 +91,16 @@ func (l *lane) claim(ctx context.Context, jobs []*sinkkit.Job) ([]*sinkkit.Job, 
 // unclaimed are the claims that are still to be made. A span that does not gate
 // needs none. Those are own.
 func (l *lane) unclaimed(jobs []*sinkkit.Job) (claims []pgstore.Claim, own []sdk.Stream) {
+	listed := map[pgstore.Claim]bool{}
 	for _, j := range jobs {
 		for _, p := range j.Parts {
 			c := claimOf(p)
 			switch {
-			case l.states[c] != nil || slices.Contains(claims, c) || !p.Gates && slices.Contains(own, c.Stream):
+			case l.states[c] != nil || listed[c]:
 			case !p.Gates:
-				own = append(own, c.Stream)
+				own, listed[c] = append(own, c.Stream), true
 			default:
-				claims = append(claims, c)
+				claims, listed[c] = append(claims, c), true
 			}
 		}
 	}
@@ -112,9 +113,6 @@ func claimOf(p *sinkkit.Part) pgstore.Claim {
 
 // forget drops what is known of a stream.
 func (l *lane) forget(s sdk.Stream) {
-	for c := range l.states {
-		if c.Stream == s {
-			delete(l.states, c)
-		}
-	}
+	delete(l.states, pgstore.Claim{Stream: s, Epoch: l.epochs[s]})
+	delete(l.states, pgstore.Claim{Stream: s})
 }
