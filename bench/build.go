@@ -103,6 +103,9 @@ func (h *harness) compile(ctx context.Context) error {
 	if o.has(zerobusRow) {
 		wanted = append(wanted, zerobusProgram)
 	}
+	if o.has(manyFilesRow) {
+		wanted = append(wanted, fileSourceProgram)
+	}
 	if err := o.tree().compile(ctx, o.profile, wanted...); err != nil {
 		return err
 	}

@@ -45,6 +45,7 @@ var allCases = []benchCase{
 	{"kafka-postgres-zstd", "zstd", "zstd", postgresSink, ""},
 	{latencyRow, "plain", "none", postgresSink, latencyRow},
 	{growthRow, "plain", "none", postgresSink, growthRow},
+	{manyFilesRow, "plain", "none", postgresSink, manyFilesRow},
 	{rawFirstRow, "plain", "none", postgresSink, rawFirstRow},
 	{deadRow, "plain", "none", postgresSink, deadRow},
 	{recoveryRow, "plain", "none", postgresSink, recoveryRow},

@@ -86,6 +86,8 @@ func (h *harness) measureScenario(ctx context.Context, c benchCase) (scenario, e
 		run, conclude = h.latencyPair, concludeLatency
 	case growthRow:
 		run, conclude = h.growthPair, concludeGrowth
+	case manyFilesRow:
+		run, conclude = h.manyFilesPair, concludeManyFiles
 	case flowRow:
 		run, conclude = h.flowPair, concludeFlow
 	case zerobusRow:
