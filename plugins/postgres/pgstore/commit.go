@@ -121,8 +121,7 @@ func (st *Store) queue(b *pgx.Batch, c *Change) {
 
 // queueCheck queues the statement that fails unless every epoch is current,
 // every interval is there and no row lies below a raw floor. The share lock makes
-// an Acquire wait for the commit or the commit see what it has issued. Subqueries hide
-// the arrays' lengths from the planner, which would otherwise plan each commit anew.
+// an Acquire wait for the commit or the commit see what it has issued.
 func (st *Store) queueCheck(b *pgx.Batch, changes []*Change) {
 	e := epochs{ids: []streamID{}} // not null, where there are none
 	covered := []streamID{}

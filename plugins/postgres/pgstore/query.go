@@ -18,9 +18,11 @@ type querier interface {
 
 // keyedBatch begins a batch whose statements find their rows by index, as do the later
 // ones of its transaction. The server keeps a plan while the tables grow, and one made for
-// a few streams would read all of thousands for each. For the same reason, statements look
-// up each element of an array in a subquery rather than join it. Compiling is off because
-// the scans that remain now count as expensive.
+// a few streams would read all of thousands for each. JIT is off because the scans that
+// remain now count as expensive.
+//
+// For the same reason, statements look up each element of an array instead of joining it.
+// They take it as (select $1): a planner that saw its length would plan each call anew.
 func keyedBatch() *pgx.Batch {
 	b := &pgx.Batch{}
 	b.Queue("select set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true)")

@@ -79,7 +79,7 @@ func (st *Store) find(ctx context.Context, q querier, streams []sdk.Stream, l lo
 
 func findSQL(l lock) string {
 	const columns = "select s.cluster, s.topic, s.incarnation, s.partition, s.id, s.epoch, s.token, s.owner, s.raw_floor "
-	const named = `from unnest($2::text[], $3::text[], $4::text[], $5::integer[]) w (c, t, i, p),
+	const named = `from unnest((select $2::text[]), (select $3::text[]), (select $4::text[]), (select $5::integer[])) w (c, t, i, p),
 		lateral (select * from {streams} where (target, cluster, topic, incarnation, partition) = ($1, w.c, w.t, w.i, w.p) limit 1) s`
 	if l == noLock {
 		return columns + named
