@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -32,9 +33,13 @@ type host struct {
 	lastRun uint64
 	runs    map[uint64]*hostRun
 	store   map[sdk.Stream]*kept
-	// holding: nothing is called durable, unless the host flushes what is revoked.
-	holding, flushes bool
-	most             int // streams at a time
+	// holding: nothing is called durable.
+	holding bool
+	// sealed, if set, lets a revoke make everything durable although the host is
+	// holding. It is how far that was; seals counts how often.
+	sealed map[sdk.Stream]int64
+	seals  int
+	most   int // streams at a time
 	// announcements are the sizes of those so far.
 	announcements []int
 	// mostHeld is how many streams the source lets the host carry; 0: as always.
@@ -312,30 +317,58 @@ func (h *host) Revoking(ctx context.Context, runs []uint64, deadline time.Time) 
 	return err
 }
 
-// makeDurable commits runs, once the host is not holding, or gives up at the deadline.
+// makeDurable commits runs, once the host is not holding. At the deadline it forgets
+// their rows instead.
 func (h *host) makeDurable(ctx context.Context, runs []uint64, deadline time.Time) error {
 	late := time.After(time.Until(deadline))
 	for {
 		h.mu.Lock()
-		able, changed, reader := !h.holding || h.flushes, h.changed, h.reader
-		var marks []sdk.Mark
-		for _, id := range runs {
-			if r := h.runs[id]; r != nil {
-				marks = append(marks, sdk.Mark{Stream: r.stream, Run: id, Next: r.next})
+		marks, holding, changed, reader := h.marks(runs), h.holding, h.changed, h.reader
+		if holding && h.sealed != nil {
+			if holding = false; slices.ContainsFunc(marks, func(m sdk.Mark) bool { return h.sealed[m.Stream] < m.Next }) {
+				marks = h.seal()
 			}
 		}
 		h.mu.Unlock()
-		if able {
+		if !holding {
 			reader.Commit(ctx, marks)
 			return nil
 		}
 		select {
 		case <-changed:
 		case <-late:
+			h.forget(marks)
 			return nil
 		case <-ctx.Done():
 			return ctx.Err()
 		}
+	}
+}
+
+// seal makes all runs durable.
+func (h *host) seal() []sdk.Mark {
+	marks := h.marks(slices.Collect(maps.Keys(h.runs)))
+	for _, m := range marks {
+		h.sealed[m.Stream] = m.Next
+	}
+	h.seals++
+	return marks
+}
+
+func (h *host) marks(runs []uint64) (marks []sdk.Mark) {
+	for _, id := range runs {
+		if r := h.runs[id]; r != nil {
+			marks = append(marks, sdk.Mark{Stream: r.stream, Run: id, Next: r.next})
+		}
+	}
+	return marks
+}
+
+func (h *host) forget(marks []sdk.Mark) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for _, m := range marks {
+		h.store[m.Stream] = &kept{}
 	}
 }
 

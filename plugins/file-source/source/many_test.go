@@ -84,12 +84,32 @@ func numbered(t *testing.T, dir string, files int) (lines []string) {
 func TestMoreFilesThanFitDoNotWaitForASinkThatSealsLate(t *testing.T) {
 	scene(t, "a revoke makes it seal", func(t *testing.T, h *host, dir string) {
 		want := numbered(t, dir, 100)
-		h.holding, h.flushes, h.mostHeld = true, true, 10
+		h.holding, h.sealed, h.mostHeld = true, map[sdk.Stream]int64{}, 10
 		h.open(dir, logs)
 		elapse(time.Second)
 		h.has(want...)
-		if len(h.announcements) > 12 {
-			t.Errorf("sealed for few files at a time: %v", h.announcements)
+		if h.seals > 15 {
+			t.Errorf("sealed %d times for ten times the files that fit", h.seals)
+		}
+	})
+}
+
+func TestBusyFilesMakeTheSinkSealRarely(t *testing.T) {
+	scene(t, "although they are more than fit", func(t *testing.T, h *host, dir string) {
+		want := numbered(t, dir, 15)
+		h.holding, h.sealed, h.mostHeld = true, map[sdk.Stream]int64{}, 10
+		h.open(dir, logs)
+		for second := range 60 {
+			elapse(time.Second)
+			for i := range 15 {
+				want = append(want, fmt.Sprint(i, "-", second))
+				add(t, fmt.Sprint(dir, "/", i, ".log"), want[len(want)-1]+"\n")
+			}
+		}
+		elapse(2 * flushEvery)
+		h.has(want...)
+		if h.seals > 9 {
+			t.Errorf("sealed %d times in 80 s", h.seals)
 		}
 	})
 }
@@ -103,15 +123,6 @@ func TestFilesGivenUpBeforeTheyWereDurableAreReadAgain(t *testing.T) {
 		h.mu.Lock()
 		if len(h.announcements) != 1 {
 			t.Errorf("announced during the outage: %v", h.announcements)
-		}
-		var lost []sdk.Stream // what the host has of these is not durable
-		for _, r := range h.runs {
-			if r.next > 0 {
-				lost = append(lost, r.stream)
-			}
-		}
-		for _, s := range lost {
-			h.store[s] = &kept{}
 		}
 		h.mu.Unlock()
 		elapse(2 * time.Minute)
