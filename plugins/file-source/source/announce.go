@@ -98,6 +98,9 @@ func (t *table) next(ctx context.Context, most int) (streams []sdk.Stream, leavi
 			t.held[f] = struct{}{}
 			streams = append(streams, f.stream)
 		}
+		if len(streams) > 0 {
+			t.announced()
+		}
 		return len(streams) > 0 || len(leaving) > 0
 	})
 	return streams, leaving, err

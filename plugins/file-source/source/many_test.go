@@ -3,7 +3,10 @@ package source
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
+	"sync"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -94,6 +97,57 @@ func TestMoreFilesThanFitDoNotWaitForASinkThatSealsLate(t *testing.T) {
 	})
 }
 
+// rotatedMany leaves files that were rotated with a line unread, and returns all lines.
+func rotatedMany(t *testing.T, h *host, dir string) []string {
+	want := numbered(t, dir, 30)
+	h.open(dir, logs).has(want...)
+	h.close()
+	for i := range 30 {
+		log := fmt.Sprint(i, ".log")
+		want = append(want, "last"+log, "new"+log)
+		add(t, dir+"/"+log, "last"+log+"\n")
+		move(t, dir, log, log+".1")
+		put(t, dir, log, "new"+log+"\n")
+	}
+	h.holding, h.mostHeld = true, 10
+	return want
+}
+
+func TestRotatedFilesDoNotWaitForASinkThatSealsLate(t *testing.T) {
+	scene(t, "although their streams have ended", func(t *testing.T, h *host, dir string) {
+		want := rotatedMany(t, h, dir)
+		h.sealed = map[sdk.Stream]int64{}
+		h.open(dir, logs).has(want...)
+	})
+}
+
+func TestFilesThatCannotBeReadDoNotKeepOthersWaiting(t *testing.T) {
+	scene(t, "for longer than flushAfter", func(t *testing.T, h *host, dir string) {
+		want := numbered(t, dir, 15)
+		opened := sync.Map{}
+		h.tune = func(s *Source) {
+			s.openFile = func(path string) (*os.File, error) {
+				if _, again := opened.LoadOrStore(path, true); again && filepath.Base(path) < "10" {
+					return nil, &os.PathError{Op: "open", Path: path, Err: syscall.EBUSY}
+				}
+				return os.Open(path)
+			}
+		}
+		h.holding, h.sealed, h.mostHeld = true, map[sdk.Stream]int64{}, 10
+		h.open(dir, logs+`,"poll_interval":"1h"`)
+		elapse(flushAfter)
+		h.has(want[2:]...)
+	})
+}
+
+func TestEndedStreamGivenUpBeforeItWasDurableIsAnnouncedAgain(t *testing.T) {
+	files := newTable(func(sdk.Stream) bool { return true })
+	files.release(&file{state: announced, leaving: true, ended: true, next: 5})
+	if len(files.waiting) != 1 {
+		t.Error("it was forgotten")
+	}
+}
+
 func TestBusyFilesMakeTheSinkSealRarely(t *testing.T) {
 	scene(t, "although they are more than fit", func(t *testing.T, h *host, dir string) {
 		want := numbered(t, dir, 15)
@@ -106,7 +160,7 @@ func TestBusyFilesMakeTheSinkSealRarely(t *testing.T) {
 				add(t, fmt.Sprint(dir, "/", i, ".log"), want[len(want)-1]+"\n")
 			}
 		}
-		elapse(2 * flushEvery)
+		elapse(2 * flushAfter)
 		h.has(want...)
 		if h.seals > 9 {
 			t.Errorf("sealed %d times in 80 s", h.seals)

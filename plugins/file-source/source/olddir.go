@@ -1,8 +1,10 @@
 package source
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
+	"syscall"
 )
 
 // rotationDirs are the directories in which rotation may have put the file at path:
@@ -45,8 +47,11 @@ func statReadable(dir string) (os.FileInfo, error) {
 	return f.Stat()
 }
 
+// warnOfRotatedDir names each cause once. A directory that rotation has yet to make must
+// not use up the warning for one that may not be read.
 func (r *reader) warnOfRotatedDir(err error) {
-	r.rotatedDirWarning.Do(func() {
-		r.log.Warn("rotated_dir cannot be read, so lines may be lost when a log is rotated; correct the setting, or let this user read the directory", "error", err)
-	})
+	cause, _ := errors.AsType[syscall.Errno](err)
+	if _, said := r.rotatedDirErrors.LoadOrStore(cause, true); !said {
+		r.log.Warn("rotated_dir cannot be read, so lines may be lost if a log is rotated into it; check the setting, and that this user may read the directory", "error", err)
+	}
 }

@@ -88,3 +88,15 @@ func TestUnreadableRotatedDirIsNamedOnce(t *testing.T) {
 		})
 	}
 }
+
+func TestRotatedDirIsNamedAgainForAnotherCause(t *testing.T) {
+	scene(t, "missing, then no directory", func(t *testing.T, h *host, dir string) {
+		put(t, dir, "a.log", "a\n")
+		h.open(dir, rotatedInto("old")).has("a")
+		put(t, dir, "old", "no directory")
+		put(t, dir, "b.log", "b\n")
+		if h.has("a", "b"); strings.Count(h.said(), "rotated_dir cannot be read") != 2 {
+			t.Errorf("want two warnings:\n%s", h.said())
+		}
+	})
+}

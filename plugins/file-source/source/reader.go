@@ -24,7 +24,7 @@ type reader struct {
 	openFile func(path string) (*os.File, error)
 	troubles troubles
 
-	rotatedDirWarning sync.Once
+	rotatedDirErrors sync.Map // the errnos that were logged
 
 	lookAgain chan struct{} // one slot: do not wait for the next look
 

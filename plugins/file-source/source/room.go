@@ -6,30 +6,34 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// flushEvery is how often files that are read again and again may make the host flush.
-// More of them than it carries would otherwise cost Parquet a file at every look.
-const flushEvery = 10 * time.Second
+// flushAfter is how long files wait for room before the host is made to flush. If they
+// never waited, more busy files than it carries would cost Parquet a file at every look.
+const flushAfter = 10 * time.Second
 
 // leave picks runs for the host to give up: those of files that are gone and,
 // if room is needed, those that have nothing to read. It takes runs that are not
-// durable yet only if nothing else can go on, because the host then flushes its sink.
+// durable yet only if there are no others, because the host then flushes its sink.
 // The table is locked.
 func (t *table) leave(needRoom bool) []uint64 {
 	runs := t.pick(func(f *file) bool { return f.durable >= f.next && (f.ended || needRoom) })
 	if len(runs) > 0 || !needRoom || !t.mayFlush() {
 		return runs
 	}
-	if runs = t.pick(func(f *file) bool { return !f.ended }); len(runs) > 0 {
-		t.flushed = time.Now()
-		time.AfterFunc(flushEvery, func() { t.locked(func() {}) })
-	}
-	return runs
+	return t.pick(func(*file) bool { return true })
 }
 
-// mayFlush allows for one file that is behind: the last one waits in finish for the next.
+// mayFlush lets files that were never read go ahead once all others are read. One may
+// be behind then: the last waits in finish for the next.
 func (t *table) mayFlush() bool {
 	neverRead := t.waiting[0].name == sdk.Stream{}
-	return t.unstarted == 0 && t.behind <= 1 && (neverRead || time.Since(t.flushed) >= flushEvery)
+	return neverRead && t.unstarted == 0 && t.behind <= 1 || time.Since(t.announcedAt) >= flushAfter
+}
+
+// announced begins the wait for room anew. The table is locked.
+func (t *table) announced() {
+	if t.announcedAt = time.Now(); len(t.waiting) > 0 {
+		time.AfterFunc(flushAfter, func() { t.locked(func() {}) })
+	}
 }
 
 // pick marks idle files as leaving, and returns their runs.

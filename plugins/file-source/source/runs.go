@@ -129,7 +129,7 @@ func (t *table) release(f *file) {
 	t.started(f)
 	f.state, f.leaving = resting, false
 	switch {
-	case f.gone, f.ended:
+	case f.gone, f.ended && f.durable >= f.next:
 		t.forget(f)
 	case f.dirty, f.durable < f.next:
 		t.wait(f)

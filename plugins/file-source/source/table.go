@@ -105,7 +105,7 @@ type table struct {
 	// caught.
 	unstarted, behind int
 	suspects          []*file
-	flushed           time.Time // when runs were last revoked before they were durable
+	announcedAt       time.Time
 	// lost are those that were renamed and not found there either: no place knows
 	// them.
 	lost []*file
