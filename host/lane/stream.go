@@ -26,11 +26,26 @@ func (l *Lane) stream(s sdk.Stream) *stream {
 	return st
 }
 
-// Begin starts a run of s at floor, raw's first hole. The store must already have it
-// as the lane's live floor.
+// Continues reports whether the lane has followed s up to position without a Drop. A
+// run that begins there needs no new live floor, and what is buffered stays the lane's.
+func (l *Lane) Continues(s sdk.Stream, position int64) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.streams[s].continuesAt(position)
+}
+
+func (st *stream) continuesAt(position int64) bool {
+	return st != nil && !st.dropped && st.frontier == position
+}
+
+// Begin starts a run of s at floor, raw's first hole. Unless the lane Continues there,
+// the store must already have it as the lane's live floor.
 func (l *Lane) Begin(s sdk.Stream, floor int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if l.streams[s].continuesAt(floor) {
+		return
+	}
 	st := l.stream(s)
 	st.dropped = false
 	st.frontier, st.storedFloor = max(st.frontier, floor), max(st.storedFloor, floor)

@@ -46,7 +46,7 @@ type assignmentHooks struct {
 // laneCoverage is what starts and revokes need from secondaries, off the loop.
 type laneCoverage interface {
 	laneNames() []string
-	dropStreams([]sdk.Stream)
+	letGo(lane int, floors []sdk.CoverageRecord) []sdk.CoverageRecord
 	recordCoverage(context.Context)
 }
 

@@ -66,6 +66,19 @@ func (sec *secondaries) shelveStreams(streams []sdk.Stream) {
 	}
 }
 
+// letGo returns the floors that a start must raise, once the lane has dropped what it
+// still had below them. A shelved stream that goes on where it stopped needs none.
+func (sec *secondaries) letGo(lane int, floors []sdk.CoverageRecord) (raise []sdk.CoverageRecord) {
+	var streams []sdk.Stream
+	for _, f := range floors {
+		if !sec.lanes[lane].Continues(f.Stream, f.LiveFloor) {
+			raise, streams = append(raise, f), append(streams, f.Stream)
+		}
+	}
+	sec.lanes[lane].Drop(streams...)
+	return raise
+}
+
 // sharedFrame counts the references to a frame.
 type sharedFrame struct {
 	refs atomic.Int32

@@ -40,8 +40,9 @@ func (a *assignments) finishRevokes() {
 func (a *assignments) finishRevoke(r *revoke) {
 	r.timer.Stop()
 	streams := slices.DeleteFunc(r.streams, func(st *stream) bool { return !a.isCurrent(st) })
+	shelved := a.cfg.storeManaged() && a.fullyCommitted(streams)
 	for _, st := range streams {
-		st.shelved = a.cfg.storeManaged()
+		st.shelved = shelved
 	}
 	a.drop(streams...)
 	a.wg.Go(func() { a.handBack(r) })

@@ -8,18 +8,23 @@ import (
 	"time"
 
 	"github.com/twg-io/twg/sdk"
+	"github.com/twg-io/twg/sdk/coverage"
+	"github.com/twg-io/twg/sdk/ledger"
 )
 
 // A secondary that takes a second for each batch has most of a stream in its queue
 // when the stream is revoked.
 func TestQueuedSpansOfARevokedStream(t *testing.T) {
 	for name, c := range map[string]struct {
-		position    sdk.PositionRegime
-		again, live bool
+		position sdk.PositionRegime
+		again    int64 // where it starts again; 0: it does not
+		live     bool
 	}{
-		"go to recovery if another host may get the stream": {sdk.PositionBroker, false, false},
-		"are delivered if none can":                         {sdk.PositionStore, false, true},
-		"but not beside the stream's next run":              {sdk.PositionStore, true, false},
+		"go to recovery if another host may get the stream": {sdk.PositionBroker, 0, false},
+		"also if this one does":                             {sdk.PositionBroker, 30, false},
+		"are delivered if none can":                         {sdk.PositionStore, 0, true},
+		"also when the stream goes on":                      {sdk.PositionStore, 30, true},
+		"but not if it starts elsewhere":                    {sdk.PositionStore, 40, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var source *fakeSource
@@ -32,13 +37,21 @@ func TestQueuedSpansOfARevokedStream(t *testing.T) {
 				delete(topic.ends, part(1))
 				source, cfg.SourceCaps.Position = cfg.Source.(*fakeSource), c.position
 				cfg.Role, cfg.Sink, cfg.Secondaries = RoleIngest, ingestStore{fakeSink: raw}, []Secondary{{Name: "copy", Sink: slow}}
-			}, func(p *Pipeline, _ *fakeTopic, raw *fakeSink) {
+			}, func(p *Pipeline, topic *fakeTopic, raw *fakeSink) {
 				r := source.reader()
 				if err := r.ev.Revoking(context.Background(), []uint64{r.runOf(part(0))}, time.Now().Add(time.Second)); err != nil {
 					t.Error(err)
 				}
-				if c.again {
+				if c.again > 0 {
+					raw.store.hold(part(0), coverage.Interval{Next: c.again})
+					topic.mu.Lock()
+					topic.ends[part(0)] = c.again
+					topic.mu.Unlock()
 					r.announce()
+					time.Sleep(3 * time.Second) // some receipts are recorded, not all
+					if floor := liveFloor(raw); (floor < c.again) != c.live {
+						t.Errorf("the live floor is %d", floor)
+					}
 				}
 				time.Sleep(time.Minute)
 				if got := p.Status().Secondaries[0].Live.Delivered; (got == 30) != c.live {
@@ -47,6 +60,12 @@ func TestQueuedSpansOfARevokedStream(t *testing.T) {
 			})
 		})
 	}
+}
+
+func liveFloor(raw *fakeSink) int64 {
+	raw.store.mu.Lock()
+	defer raw.store.mu.Unlock()
+	return raw.store.ledger.Account(ledger.Key{Lane: "copy", Stream: part(0)}).Floor
 }
 
 func TestStopDoesNotWaitForARevokeWhileTheSinkIsAway(t *testing.T) {

@@ -110,18 +110,15 @@ func (s *starter) voids(i int) []coverage.Void {
 }
 
 // raiseFloors moves the lanes' live floors up to the start positions, which leaves
-// everything that raw already holds to recovery. So the lanes first let go of what they
-// still have of shelved streams.
+// everything that raw already holds to recovery.
 func (s *starter) raiseFloors(ctx context.Context) error {
-	keys := make([]sdk.Stream, len(s.names))
-	for i, n := range s.names {
-		keys[i] = n.Stream
-	}
-	s.owner.lanes.dropStreams(keys)
-	for _, name := range s.owner.lanes.laneNames() {
+	for k, name := range s.owner.lanes.laneNames() {
 		recs := make([]sdk.CoverageRecord, len(s.names))
 		for i, n := range s.names {
 			recs[i] = sdk.CoverageRecord{Stream: n.Stream, Epoch: s.epochs[n.Stream], LiveFloor: s.plan[i].Position}
+		}
+		if recs = s.owner.lanes.letGo(k, recs); len(recs) == 0 {
+			continue
 		}
 		if err := s.store.Record(ctx, name, recs); err != nil {
 			if sdk.KindOf(err) == sdk.KindFenced {

@@ -30,7 +30,7 @@ type stream struct {
 	end, target int64
 	ends        endHistory
 	ended       bool
-	shelved     bool // revoked by a source that gives it to no other host
+	shelved     bool // revoked in good order by a source that gives it to no other host
 
 	// base is the latest committed position. proof is one that can safely be
 	// committed to show that the source still owns the stream.
