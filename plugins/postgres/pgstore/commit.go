@@ -54,6 +54,7 @@ func (st *Store) Commit(ctx context.Context, conn *pgx.Conn, changes []*Change) 
 		st.queue(b, c)
 	}
 	st.queueCheck(b, changes)
+	b.Queue(unkeyed) // deferred triggers are the user's
 	b.Queue("commit")
 	return st.send(ctx, conn, b)
 }

@@ -29,6 +29,9 @@ func keyedBatch() *pgx.Batch {
 	return b
 }
 
+// unkeyed undoes what a keyedBatch has set.
+const unkeyed = "select set_config('enable_seqscan', null, true), set_config('jit', null, true)"
+
 // forEach runs a query in a keyedBatch, and calls f once each row is in into.
 func forEach(ctx context.Context, q querier, sql string, args, into []any, f func() error) error {
 	b := keyedBatch()

@@ -64,3 +64,16 @@ func (r *rig) rowsReadInStore(written int) int {
 	})
 	return int(r.number("select sum(seq_tup_read + coalesce(idx_tup_fetch, 0))::bigint from pg_stat_user_tables where schemaname = '_twg'"))
 }
+
+func TestDeferredTriggersKeepTheirPlannerSettings(t *testing.T) {
+	r := newRig(t, shared)
+	s := r.sink()
+	epoch := r.acquire(s, "host", streamA)[0]
+	r.exec("create table seen (same boolean)", `create function note() returns trigger language plpgsql as $$begin
+			insert into seen select setting = reset_val from pg_settings where name in ('enable_seqscan', 'jit'); return null; end$$`,
+		"create constraint trigger note after insert on raw initially deferred for each row execute function note()")
+	r.open(s).deliver(batchOf(t, piece{stream: streamA, epoch: epoch, next: 1}))
+	if n := r.number("select count(*) from seen where same"); n != 2 {
+		t.Errorf("the trigger saw %d of 2 settings as they were", n)
+	}
+}
