@@ -12,8 +12,32 @@ import (
 	"github.com/twg-io/twg/sdk/ledger"
 )
 
-// A secondary that takes a second for each batch has most of a stream in its queue
+// slowSecondary takes a second for each batch, so it has most of a stream in its queue
 // when the stream is revoked.
+func slowSecondary() *fakeSink {
+	return &fakeSink{store: newStore(), script: func(w *fakeWriter, b *sdk.Batch) bool {
+		time.Sleep(time.Second)
+		w.ses.Report(sdk.AllOutcome(w.ses.ID, b, sdk.Durable, ""))
+		return true
+	}}
+}
+
+// afterRevoke calls look, in virtual time, once a stream of 30 records has been revoked.
+func afterRevoke(t *testing.T, position sdk.PositionRegime, raw func(*fakeWriter, *sdk.Batch) bool, second sdk.Sink, look func(*Pipeline, *fakeReader, *fakeSink)) {
+	var source *fakeSource
+	following(t, func(cfg *Config, topic *fakeTopic, sink *fakeSink) {
+		delete(topic.ends, part(1))
+		source, cfg.SourceCaps.Position, sink.script = cfg.Source.(*fakeSource), position, raw
+		cfg.Role, cfg.Sink, cfg.Secondaries = RoleIngest, ingestStore{fakeSink: sink}, []Secondary{{Name: "copy", Sink: second}}
+	}, func(p *Pipeline, _ *fakeTopic, sink *fakeSink) {
+		r := source.reader()
+		if err := r.ev.Revoking(context.Background(), []uint64{r.runOf(part(0))}, time.Now().Add(time.Second)); err != nil {
+			t.Error(err)
+		}
+		look(p, r, sink)
+	})
+}
+
 func TestQueuedSpansOfARevokedStream(t *testing.T) {
 	for name, c := range map[string]struct {
 		position sdk.PositionRegime
@@ -27,26 +51,12 @@ func TestQueuedSpansOfARevokedStream(t *testing.T) {
 		"but not if it starts elsewhere":                    {sdk.PositionStore, 40, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			var source *fakeSource
-			slow := &fakeSink{store: newStore(), script: func(w *fakeWriter, b *sdk.Batch) bool {
-				time.Sleep(time.Second)
-				w.ses.Report(sdk.AllOutcome(w.ses.ID, b, sdk.Durable, ""))
-				return true
-			}}
-			following(t, func(cfg *Config, topic *fakeTopic, raw *fakeSink) {
-				delete(topic.ends, part(1))
-				source, cfg.SourceCaps.Position = cfg.Source.(*fakeSource), c.position
-				cfg.Role, cfg.Sink, cfg.Secondaries = RoleIngest, ingestStore{fakeSink: raw}, []Secondary{{Name: "copy", Sink: slow}}
-			}, func(p *Pipeline, topic *fakeTopic, raw *fakeSink) {
-				r := source.reader()
-				if err := r.ev.Revoking(context.Background(), []uint64{r.runOf(part(0))}, time.Now().Add(time.Second)); err != nil {
-					t.Error(err)
-				}
+			afterRevoke(t, c.position, nil, slowSecondary(), func(p *Pipeline, r *fakeReader, raw *fakeSink) {
 				if c.again > 0 {
 					raw.store.hold(part(0), coverage.Interval{Next: c.again})
-					topic.mu.Lock()
-					topic.ends[part(0)] = c.again
-					topic.mu.Unlock()
+					r.topic.mu.Lock()
+					r.topic.ends[part(0)] = c.again
+					r.topic.mu.Unlock()
 					r.announce()
 					time.Sleep(3 * time.Second) // some receipts are recorded, not all
 					if floor := liveFloor(raw); (floor < c.again) != c.live {
@@ -60,6 +70,33 @@ func TestQueuedSpansOfARevokedStream(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A deleted file never starts again, so a kill would leave its floor below what the lane held.
+func TestLaneWithoutASessionLeavesAShelvedStreamToRecovery(t *testing.T) {
+	away := &loadSink{fakeSink: &fakeSink{store: newStore()}}
+	away.down.Store(true)
+	afterRevoke(t, sdk.PositionStore, nil, away, func(_ *Pipeline, _ *fakeReader, raw *fakeSink) {
+		if floor := liveFloor(raw); floor != 30 {
+			t.Errorf("the live floor is %d, want 30", floor)
+		}
+	})
+}
+
+func TestRevokeThatRunsOutOfTimeShelvesNothing(t *testing.T) {
+	lastIsLate := func(w *fakeWriter, b *sdk.Batch) bool {
+		late := b.Spans[0].Next == 30
+		if late {
+			time.AfterFunc(5*time.Second, func() { w.ses.Report(sdk.AllOutcome(w.ses.ID, b, sdk.Durable, "")) })
+		}
+		return late
+	}
+	afterRevoke(t, sdk.PositionStore, lastIsLate, slowSecondary(), func(p *Pipeline, _ *fakeReader, _ *fakeSink) {
+		time.Sleep(time.Minute)
+		if got := p.Status().Secondaries[0].Live.Delivered; got == 0 || got >= 27 {
+			t.Errorf("%d of the 27 durable records were delivered live, want only those sent before the revoke", got)
+		}
+	})
 }
 
 func liveFloor(raw *fakeSink) int64 {
