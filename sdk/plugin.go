@@ -116,6 +116,8 @@ type Capabilities struct {
 	// so no secondary can be rebuilt from it. sdk/serve sets it for a sink that
 	// lacks the methods.
 	NoWindows bool
+	// Bulk: the sink keeps windows, and is a BulkStore too.
+	Bulk bool
 	// OwnCoverage: where the sink does not gate, it notes what it holds with the
 	// rows, and tells it as an Inventory. What its target loses (a table that
 	// was emptied, a directory that was restored or replaced) is then noticed and

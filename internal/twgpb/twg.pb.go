@@ -1435,7 +1435,9 @@ type Capabilities struct {
 	// With feature "roles". Absent: the host goes by settings named *_timeout.
 	AnswerTime *AnswerTime `protobuf:"bytes,41,opt,name=answer_time,json=answerTime,proto3" json:"answer_time,omitempty"`
 	// Of a source: the earliest position of a stream never changes.
-	KeepsStart    bool `protobuf:"varint,42,opt,name=keeps_start,json=keepsStart,proto3" json:"keeps_start,omitempty"`
+	KeepsStart bool `protobuf:"varint,42,opt,name=keeps_start,json=keepsStart,proto3" json:"keeps_start,omitempty"`
+	// Of a sink that keeps windows: it serves many of them in one call.
+	Bulk          bool `protobuf:"varint,43,opt,name=bulk,proto3" json:"bulk,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1676,6 +1678,13 @@ func (x *Capabilities) GetAnswerTime() *AnswerTime {
 func (x *Capabilities) GetKeepsStart() bool {
 	if x != nil {
 		return x.KeepsStart
+	}
+	return false
+}
+
+func (x *Capabilities) GetBulk() bool {
+	if x != nil {
+		return x.Bulk
 	}
 	return false
 }
@@ -6176,6 +6185,120 @@ func (x *ReplayRequest) GetBypass() uint64 {
 	return 0
 }
 
+// The windows do not overlap. The batches of each ascend, and may alternate with
+// those of the others.
+type ReplayWindowsRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Windows       []*ReplayWindow        `protobuf:"bytes,1,rep,name=windows,proto3" json:"windows,omitempty"`
+	Bypass        uint64                 `protobuf:"varint,2,opt,name=bypass,proto3" json:"bypass,omitempty"` // as OpenSource.bypass
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReplayWindowsRequest) Reset() {
+	*x = ReplayWindowsRequest{}
+	mi := &file_twg_v1_twg_proto_msgTypes[71]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReplayWindowsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReplayWindowsRequest) ProtoMessage() {}
+
+func (x *ReplayWindowsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_twg_v1_twg_proto_msgTypes[71]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReplayWindowsRequest.ProtoReflect.Descriptor instead.
+func (*ReplayWindowsRequest) Descriptor() ([]byte, []int) {
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{71}
+}
+
+func (x *ReplayWindowsRequest) GetWindows() []*ReplayWindow {
+	if x != nil {
+		return x.Windows
+	}
+	return nil
+}
+
+func (x *ReplayWindowsRequest) GetBypass() uint64 {
+	if x != nil {
+		return x.Bypass
+	}
+	return 0
+}
+
+type ReplayWindow struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Stream        *Stream                `protobuf:"bytes,1,opt,name=stream,proto3" json:"stream,omitempty"`
+	From          int64                  `protobuf:"varint,2,opt,name=from,proto3" json:"from,omitempty"`
+	Next          int64                  `protobuf:"varint,3,opt,name=next,proto3" json:"next,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReplayWindow) Reset() {
+	*x = ReplayWindow{}
+	mi := &file_twg_v1_twg_proto_msgTypes[72]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReplayWindow) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReplayWindow) ProtoMessage() {}
+
+func (x *ReplayWindow) ProtoReflect() protoreflect.Message {
+	mi := &file_twg_v1_twg_proto_msgTypes[72]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReplayWindow.ProtoReflect.Descriptor instead.
+func (*ReplayWindow) Descriptor() ([]byte, []int) {
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{72}
+}
+
+func (x *ReplayWindow) GetStream() *Stream {
+	if x != nil {
+		return x.Stream
+	}
+	return nil
+}
+
+func (x *ReplayWindow) GetFrom() int64 {
+	if x != nil {
+		return x.From
+	}
+	return 0
+}
+
+func (x *ReplayWindow) GetNext() int64 {
+	if x != nil {
+		return x.Next
+	}
+	return 0
+}
+
 type ReplayEvent struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Types that are valid to be assigned to Msg:
@@ -6190,7 +6313,7 @@ type ReplayEvent struct {
 
 func (x *ReplayEvent) Reset() {
 	*x = ReplayEvent{}
-	mi := &file_twg_v1_twg_proto_msgTypes[71]
+	mi := &file_twg_v1_twg_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6202,7 +6325,7 @@ func (x *ReplayEvent) String() string {
 func (*ReplayEvent) ProtoMessage() {}
 
 func (x *ReplayEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[71]
+	mi := &file_twg_v1_twg_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6215,7 +6338,7 @@ func (x *ReplayEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayEvent.ProtoReflect.Descriptor instead.
 func (*ReplayEvent) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{71}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *ReplayEvent) GetMsg() isReplayEvent_Msg {
@@ -6286,7 +6409,7 @@ type ReplayBatch struct {
 
 func (x *ReplayBatch) Reset() {
 	*x = ReplayBatch{}
-	mi := &file_twg_v1_twg_proto_msgTypes[72]
+	mi := &file_twg_v1_twg_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6298,7 +6421,7 @@ func (x *ReplayBatch) String() string {
 func (*ReplayBatch) ProtoMessage() {}
 
 func (x *ReplayBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[72]
+	mi := &file_twg_v1_twg_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6311,7 +6434,7 @@ func (x *ReplayBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayBatch.ProtoReflect.Descriptor instead.
 func (*ReplayBatch) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{72}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *ReplayBatch) GetSpans() []*Span {
@@ -6352,7 +6475,7 @@ type ReplayDone struct {
 
 func (x *ReplayDone) Reset() {
 	*x = ReplayDone{}
-	mi := &file_twg_v1_twg_proto_msgTypes[73]
+	mi := &file_twg_v1_twg_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6364,7 +6487,7 @@ func (x *ReplayDone) String() string {
 func (*ReplayDone) ProtoMessage() {}
 
 func (x *ReplayDone) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[73]
+	mi := &file_twg_v1_twg_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6377,7 +6500,7 @@ func (x *ReplayDone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayDone.ProtoReflect.Descriptor instead.
 func (*ReplayDone) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{73}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *ReplayDone) GetRead() []*Span {
@@ -6397,7 +6520,7 @@ type AcquireRequest struct {
 
 func (x *AcquireRequest) Reset() {
 	*x = AcquireRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[74]
+	mi := &file_twg_v1_twg_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6409,7 +6532,7 @@ func (x *AcquireRequest) String() string {
 func (*AcquireRequest) ProtoMessage() {}
 
 func (x *AcquireRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[74]
+	mi := &file_twg_v1_twg_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6422,7 +6545,7 @@ func (x *AcquireRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AcquireRequest.ProtoReflect.Descriptor instead.
 func (*AcquireRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{74}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *AcquireRequest) GetOwner() string {
@@ -6448,7 +6571,7 @@ type AcquireResponse struct {
 
 func (x *AcquireResponse) Reset() {
 	*x = AcquireResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[75]
+	mi := &file_twg_v1_twg_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6460,7 +6583,7 @@ func (x *AcquireResponse) String() string {
 func (*AcquireResponse) ProtoMessage() {}
 
 func (x *AcquireResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[75]
+	mi := &file_twg_v1_twg_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6473,7 +6596,7 @@ func (x *AcquireResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AcquireResponse.ProtoReflect.Descriptor instead.
 func (*AcquireResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{75}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *AcquireResponse) GetStreams() []*AcquiredEpoch {
@@ -6494,7 +6617,7 @@ type AcquiredEpoch struct {
 
 func (x *AcquiredEpoch) Reset() {
 	*x = AcquiredEpoch{}
-	mi := &file_twg_v1_twg_proto_msgTypes[76]
+	mi := &file_twg_v1_twg_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6506,7 +6629,7 @@ func (x *AcquiredEpoch) String() string {
 func (*AcquiredEpoch) ProtoMessage() {}
 
 func (x *AcquiredEpoch) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[76]
+	mi := &file_twg_v1_twg_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6519,7 +6642,7 @@ func (x *AcquiredEpoch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AcquiredEpoch.ProtoReflect.Descriptor instead.
 func (*AcquiredEpoch) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{76}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *AcquiredEpoch) GetStream() *Stream {
@@ -6553,7 +6676,7 @@ type CoverageRequest struct {
 
 func (x *CoverageRequest) Reset() {
 	*x = CoverageRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[77]
+	mi := &file_twg_v1_twg_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6565,7 +6688,7 @@ func (x *CoverageRequest) String() string {
 func (*CoverageRequest) ProtoMessage() {}
 
 func (x *CoverageRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[77]
+	mi := &file_twg_v1_twg_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6578,7 +6701,7 @@ func (x *CoverageRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageRequest.ProtoReflect.Descriptor instead.
 func (*CoverageRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{77}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *CoverageRequest) GetLane() string {
@@ -6604,7 +6727,7 @@ type HeldRequest struct {
 
 func (x *HeldRequest) Reset() {
 	*x = HeldRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[78]
+	mi := &file_twg_v1_twg_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6616,7 +6739,7 @@ func (x *HeldRequest) String() string {
 func (*HeldRequest) ProtoMessage() {}
 
 func (x *HeldRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[78]
+	mi := &file_twg_v1_twg_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6629,7 +6752,7 @@ func (x *HeldRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeldRequest.ProtoReflect.Descriptor instead.
 func (*HeldRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{78}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *HeldRequest) GetStreams() []*Stream {
@@ -6648,7 +6771,7 @@ type CoverageResponse struct {
 
 func (x *CoverageResponse) Reset() {
 	*x = CoverageResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[79]
+	mi := &file_twg_v1_twg_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6660,7 +6783,7 @@ func (x *CoverageResponse) String() string {
 func (*CoverageResponse) ProtoMessage() {}
 
 func (x *CoverageResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[79]
+	mi := &file_twg_v1_twg_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6673,7 +6796,7 @@ func (x *CoverageResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageResponse.ProtoReflect.Descriptor instead.
 func (*CoverageResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{79}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *CoverageResponse) GetStreams() []*StreamCoverage {
@@ -6695,7 +6818,7 @@ type StreamCoverage struct {
 
 func (x *StreamCoverage) Reset() {
 	*x = StreamCoverage{}
-	mi := &file_twg_v1_twg_proto_msgTypes[80]
+	mi := &file_twg_v1_twg_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6707,7 +6830,7 @@ func (x *StreamCoverage) String() string {
 func (*StreamCoverage) ProtoMessage() {}
 
 func (x *StreamCoverage) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[80]
+	mi := &file_twg_v1_twg_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6720,7 +6843,7 @@ func (x *StreamCoverage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamCoverage.ProtoReflect.Descriptor instead.
 func (*StreamCoverage) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{80}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *StreamCoverage) GetStream() *Stream {
@@ -6760,7 +6883,7 @@ type CursorsRequest struct {
 
 func (x *CursorsRequest) Reset() {
 	*x = CursorsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[81]
+	mi := &file_twg_v1_twg_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6772,7 +6895,7 @@ func (x *CursorsRequest) String() string {
 func (*CursorsRequest) ProtoMessage() {}
 
 func (x *CursorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[81]
+	mi := &file_twg_v1_twg_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6785,7 +6908,7 @@ func (x *CursorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CursorsRequest.ProtoReflect.Descriptor instead.
 func (*CursorsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{81}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *CursorsRequest) GetStreams() []*Stream {
@@ -6804,7 +6927,7 @@ type CursorsResponse struct {
 
 func (x *CursorsResponse) Reset() {
 	*x = CursorsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[82]
+	mi := &file_twg_v1_twg_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6816,7 +6939,7 @@ func (x *CursorsResponse) String() string {
 func (*CursorsResponse) ProtoMessage() {}
 
 func (x *CursorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[82]
+	mi := &file_twg_v1_twg_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6829,7 +6952,7 @@ func (x *CursorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CursorsResponse.ProtoReflect.Descriptor instead.
 func (*CursorsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{82}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *CursorsResponse) GetCursors() []*Cursor {
@@ -6849,7 +6972,7 @@ type RecordRequest struct {
 
 func (x *RecordRequest) Reset() {
 	*x = RecordRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[83]
+	mi := &file_twg_v1_twg_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6861,7 +6984,7 @@ func (x *RecordRequest) String() string {
 func (*RecordRequest) ProtoMessage() {}
 
 func (x *RecordRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[83]
+	mi := &file_twg_v1_twg_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6874,7 +6997,7 @@ func (x *RecordRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordRequest.ProtoReflect.Descriptor instead.
 func (*RecordRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{83}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *RecordRequest) GetLane() string {
@@ -6909,7 +7032,7 @@ type CoverageRecord struct {
 
 func (x *CoverageRecord) Reset() {
 	*x = CoverageRecord{}
-	mi := &file_twg_v1_twg_proto_msgTypes[84]
+	mi := &file_twg_v1_twg_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6921,7 +7044,7 @@ func (x *CoverageRecord) String() string {
 func (*CoverageRecord) ProtoMessage() {}
 
 func (x *CoverageRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[84]
+	mi := &file_twg_v1_twg_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6934,7 +7057,7 @@ func (x *CoverageRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageRecord.ProtoReflect.Descriptor instead.
 func (*CoverageRecord) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{84}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *CoverageRecord) GetStream() *Stream {
@@ -6994,7 +7117,7 @@ type RecordResponse struct {
 
 func (x *RecordResponse) Reset() {
 	*x = RecordResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[85]
+	mi := &file_twg_v1_twg_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7006,7 +7129,7 @@ func (x *RecordResponse) String() string {
 func (*RecordResponse) ProtoMessage() {}
 
 func (x *RecordResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[85]
+	mi := &file_twg_v1_twg_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7019,7 +7142,7 @@ func (x *RecordResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordResponse.ProtoReflect.Descriptor instead.
 func (*RecordResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{85}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{87}
 }
 
 type FloorsRequest struct {
@@ -7032,7 +7155,7 @@ type FloorsRequest struct {
 
 func (x *FloorsRequest) Reset() {
 	*x = FloorsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[86]
+	mi := &file_twg_v1_twg_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7044,7 +7167,7 @@ func (x *FloorsRequest) String() string {
 func (*FloorsRequest) ProtoMessage() {}
 
 func (x *FloorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[86]
+	mi := &file_twg_v1_twg_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7057,7 +7180,7 @@ func (x *FloorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FloorsRequest.ProtoReflect.Descriptor instead.
 func (*FloorsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{86}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *FloorsRequest) GetLane() string {
@@ -7083,7 +7206,7 @@ type FloorsResponse struct {
 
 func (x *FloorsResponse) Reset() {
 	*x = FloorsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[87]
+	mi := &file_twg_v1_twg_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7095,7 +7218,7 @@ func (x *FloorsResponse) String() string {
 func (*FloorsResponse) ProtoMessage() {}
 
 func (x *FloorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[87]
+	mi := &file_twg_v1_twg_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7108,7 +7231,7 @@ func (x *FloorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FloorsResponse.ProtoReflect.Descriptor instead.
 func (*FloorsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{87}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *FloorsResponse) GetStreams() []*StreamFloors {
@@ -7129,7 +7252,7 @@ type StreamFloors struct {
 
 func (x *StreamFloors) Reset() {
 	*x = StreamFloors{}
-	mi := &file_twg_v1_twg_proto_msgTypes[88]
+	mi := &file_twg_v1_twg_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7141,7 +7264,7 @@ func (x *StreamFloors) String() string {
 func (*StreamFloors) ProtoMessage() {}
 
 func (x *StreamFloors) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[88]
+	mi := &file_twg_v1_twg_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7154,7 +7277,7 @@ func (x *StreamFloors) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamFloors.ProtoReflect.Descriptor instead.
 func (*StreamFloors) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{88}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *StreamFloors) GetStream() *Stream {
@@ -7200,7 +7323,7 @@ type RecoveryWindow struct {
 
 func (x *RecoveryWindow) Reset() {
 	*x = RecoveryWindow{}
-	mi := &file_twg_v1_twg_proto_msgTypes[89]
+	mi := &file_twg_v1_twg_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7212,7 +7335,7 @@ func (x *RecoveryWindow) String() string {
 func (*RecoveryWindow) ProtoMessage() {}
 
 func (x *RecoveryWindow) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[89]
+	mi := &file_twg_v1_twg_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7225,7 +7348,7 @@ func (x *RecoveryWindow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecoveryWindow.ProtoReflect.Descriptor instead.
 func (*RecoveryWindow) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{89}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *RecoveryWindow) GetId() uint64 {
@@ -7316,7 +7439,7 @@ type WindowsRequest struct {
 
 func (x *WindowsRequest) Reset() {
 	*x = WindowsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[90]
+	mi := &file_twg_v1_twg_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7328,7 +7451,7 @@ func (x *WindowsRequest) String() string {
 func (*WindowsRequest) ProtoMessage() {}
 
 func (x *WindowsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[90]
+	mi := &file_twg_v1_twg_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7341,7 +7464,7 @@ func (x *WindowsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WindowsRequest.ProtoReflect.Descriptor instead.
 func (*WindowsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{90}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *WindowsRequest) GetLane() string {
@@ -7367,7 +7490,7 @@ type WindowsResponse struct {
 
 func (x *WindowsResponse) Reset() {
 	*x = WindowsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[91]
+	mi := &file_twg_v1_twg_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7379,7 +7502,7 @@ func (x *WindowsResponse) String() string {
 func (*WindowsResponse) ProtoMessage() {}
 
 func (x *WindowsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[91]
+	mi := &file_twg_v1_twg_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7392,7 +7515,7 @@ func (x *WindowsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WindowsResponse.ProtoReflect.Descriptor instead.
 func (*WindowsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{91}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *WindowsResponse) GetWindows() []*RecoveryWindow {
@@ -7412,7 +7535,7 @@ type PlanWindowsRequest struct {
 
 func (x *PlanWindowsRequest) Reset() {
 	*x = PlanWindowsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[92]
+	mi := &file_twg_v1_twg_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7424,7 +7547,7 @@ func (x *PlanWindowsRequest) String() string {
 func (*PlanWindowsRequest) ProtoMessage() {}
 
 func (x *PlanWindowsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[92]
+	mi := &file_twg_v1_twg_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7437,7 +7560,7 @@ func (x *PlanWindowsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanWindowsRequest.ProtoReflect.Descriptor instead.
 func (*PlanWindowsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{92}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *PlanWindowsRequest) GetLane() string {
@@ -7464,7 +7587,7 @@ type PlanWindowsResponse struct {
 
 func (x *PlanWindowsResponse) Reset() {
 	*x = PlanWindowsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[93]
+	mi := &file_twg_v1_twg_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7476,7 +7599,7 @@ func (x *PlanWindowsResponse) String() string {
 func (*PlanWindowsResponse) ProtoMessage() {}
 
 func (x *PlanWindowsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[93]
+	mi := &file_twg_v1_twg_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7489,7 +7612,7 @@ func (x *PlanWindowsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanWindowsResponse.ProtoReflect.Descriptor instead.
 func (*PlanWindowsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{93}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *PlanWindowsResponse) GetInserted() []*RecoveryWindow {
@@ -7513,7 +7636,7 @@ type ClaimWindowRequest struct {
 
 func (x *ClaimWindowRequest) Reset() {
 	*x = ClaimWindowRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[94]
+	mi := &file_twg_v1_twg_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7525,7 +7648,7 @@ func (x *ClaimWindowRequest) String() string {
 func (*ClaimWindowRequest) ProtoMessage() {}
 
 func (x *ClaimWindowRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[94]
+	mi := &file_twg_v1_twg_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7538,7 +7661,7 @@ func (x *ClaimWindowRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimWindowRequest.ProtoReflect.Descriptor instead.
 func (*ClaimWindowRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{94}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *ClaimWindowRequest) GetLane() string {
@@ -7585,7 +7708,7 @@ type ClaimWindowResponse struct {
 
 func (x *ClaimWindowResponse) Reset() {
 	*x = ClaimWindowResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[95]
+	mi := &file_twg_v1_twg_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7597,7 +7720,7 @@ func (x *ClaimWindowResponse) String() string {
 func (*ClaimWindowResponse) ProtoMessage() {}
 
 func (x *ClaimWindowResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[95]
+	mi := &file_twg_v1_twg_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7610,7 +7733,7 @@ func (x *ClaimWindowResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimWindowResponse.ProtoReflect.Descriptor instead.
 func (*ClaimWindowResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{95}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *ClaimWindowResponse) GetWindow() *RecoveryWindow {
@@ -7631,7 +7754,7 @@ type RenewWindowRequest struct {
 
 func (x *RenewWindowRequest) Reset() {
 	*x = RenewWindowRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[96]
+	mi := &file_twg_v1_twg_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7643,7 +7766,7 @@ func (x *RenewWindowRequest) String() string {
 func (*RenewWindowRequest) ProtoMessage() {}
 
 func (x *RenewWindowRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[96]
+	mi := &file_twg_v1_twg_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7656,7 +7779,7 @@ func (x *RenewWindowRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewWindowRequest.ProtoReflect.Descriptor instead.
 func (*RenewWindowRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{96}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *RenewWindowRequest) GetId() uint64 {
@@ -7689,7 +7812,7 @@ type RenewWindowResponse struct {
 
 func (x *RenewWindowResponse) Reset() {
 	*x = RenewWindowResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[97]
+	mi := &file_twg_v1_twg_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7701,7 +7824,7 @@ func (x *RenewWindowResponse) String() string {
 func (*RenewWindowResponse) ProtoMessage() {}
 
 func (x *RenewWindowResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[97]
+	mi := &file_twg_v1_twg_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7714,7 +7837,7 @@ func (x *RenewWindowResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewWindowResponse.ProtoReflect.Descriptor instead.
 func (*RenewWindowResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{97}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *RenewWindowResponse) GetLeaseVersion() uint64 {
@@ -7740,7 +7863,7 @@ type CompleteWindowRequest struct {
 
 func (x *CompleteWindowRequest) Reset() {
 	*x = CompleteWindowRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[98]
+	mi := &file_twg_v1_twg_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7752,7 +7875,7 @@ func (x *CompleteWindowRequest) String() string {
 func (*CompleteWindowRequest) ProtoMessage() {}
 
 func (x *CompleteWindowRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[98]
+	mi := &file_twg_v1_twg_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7765,7 +7888,7 @@ func (x *CompleteWindowRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompleteWindowRequest.ProtoReflect.Descriptor instead.
 func (*CompleteWindowRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{98}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *CompleteWindowRequest) GetId() uint64 {
@@ -7811,7 +7934,7 @@ type CompleteWindowResponse struct {
 
 func (x *CompleteWindowResponse) Reset() {
 	*x = CompleteWindowResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[99]
+	mi := &file_twg_v1_twg_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7823,7 +7946,7 @@ func (x *CompleteWindowResponse) String() string {
 func (*CompleteWindowResponse) ProtoMessage() {}
 
 func (x *CompleteWindowResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[99]
+	mi := &file_twg_v1_twg_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7836,7 +7959,283 @@ func (x *CompleteWindowResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompleteWindowResponse.ProtoReflect.Descriptor instead.
 func (*CompleteWindowResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{99}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{101}
+}
+
+// Every claim has an id.
+type ClaimWindowsRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Claims        []*ClaimWindowRequest  `protobuf:"bytes,1,rep,name=claims,proto3" json:"claims,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ClaimWindowsRequest) Reset() {
+	*x = ClaimWindowsRequest{}
+	mi := &file_twg_v1_twg_proto_msgTypes[102]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ClaimWindowsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ClaimWindowsRequest) ProtoMessage() {}
+
+func (x *ClaimWindowsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_twg_v1_twg_proto_msgTypes[102]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ClaimWindowsRequest.ProtoReflect.Descriptor instead.
+func (*ClaimWindowsRequest) Descriptor() ([]byte, []int) {
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{102}
+}
+
+func (x *ClaimWindowsRequest) GetClaims() []*ClaimWindowRequest {
+	if x != nil {
+		return x.Claims
+	}
+	return nil
+}
+
+type ClaimWindowsResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Windows       []*RecoveryWindow      `protobuf:"bytes,1,rep,name=windows,proto3" json:"windows,omitempty"` // those that were free, in that order
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ClaimWindowsResponse) Reset() {
+	*x = ClaimWindowsResponse{}
+	mi := &file_twg_v1_twg_proto_msgTypes[103]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ClaimWindowsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ClaimWindowsResponse) ProtoMessage() {}
+
+func (x *ClaimWindowsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_twg_v1_twg_proto_msgTypes[103]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ClaimWindowsResponse.ProtoReflect.Descriptor instead.
+func (*ClaimWindowsResponse) Descriptor() ([]byte, []int) {
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{103}
+}
+
+func (x *ClaimWindowsResponse) GetWindows() []*RecoveryWindow {
+	if x != nil {
+		return x.Windows
+	}
+	return nil
+}
+
+// If one lease is fenced, that is the error.
+type RenewWindowsRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Leases        []*WindowLease         `protobuf:"bytes,1,rep,name=leases,proto3" json:"leases,omitempty"`
+	TtlMs         int64                  `protobuf:"varint,2,opt,name=ttl_ms,json=ttlMs,proto3" json:"ttl_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RenewWindowsRequest) Reset() {
+	*x = RenewWindowsRequest{}
+	mi := &file_twg_v1_twg_proto_msgTypes[104]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RenewWindowsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RenewWindowsRequest) ProtoMessage() {}
+
+func (x *RenewWindowsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_twg_v1_twg_proto_msgTypes[104]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RenewWindowsRequest.ProtoReflect.Descriptor instead.
+func (*RenewWindowsRequest) Descriptor() ([]byte, []int) {
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{104}
+}
+
+func (x *RenewWindowsRequest) GetLeases() []*WindowLease {
+	if x != nil {
+		return x.Leases
+	}
+	return nil
+}
+
+func (x *RenewWindowsRequest) GetTtlMs() int64 {
+	if x != nil {
+		return x.TtlMs
+	}
+	return 0
+}
+
+type WindowLease struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Fence         uint64                 `protobuf:"varint,2,opt,name=fence,proto3" json:"fence,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *WindowLease) Reset() {
+	*x = WindowLease{}
+	mi := &file_twg_v1_twg_proto_msgTypes[105]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *WindowLease) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*WindowLease) ProtoMessage() {}
+
+func (x *WindowLease) ProtoReflect() protoreflect.Message {
+	mi := &file_twg_v1_twg_proto_msgTypes[105]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use WindowLease.ProtoReflect.Descriptor instead.
+func (*WindowLease) Descriptor() ([]byte, []int) {
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{105}
+}
+
+func (x *WindowLease) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *WindowLease) GetFence() uint64 {
+	if x != nil {
+		return x.Fence
+	}
+	return 0
+}
+
+type RenewWindowsResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RenewWindowsResponse) Reset() {
+	*x = RenewWindowsResponse{}
+	mi := &file_twg_v1_twg_proto_msgTypes[106]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RenewWindowsResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RenewWindowsResponse) ProtoMessage() {}
+
+func (x *RenewWindowsResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_twg_v1_twg_proto_msgTypes[106]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RenewWindowsResponse.ProtoReflect.Descriptor instead.
+func (*RenewWindowsResponse) Descriptor() ([]byte, []int) {
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{106}
+}
+
+// Completions that are fenced are passed over. After an error, any of the others
+// may have taken effect.
+type CompleteWindowsRequest struct {
+	state         protoimpl.MessageState   `protogen:"open.v1"`
+	Completions   []*CompleteWindowRequest `protobuf:"bytes,1,rep,name=completions,proto3" json:"completions,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CompleteWindowsRequest) Reset() {
+	*x = CompleteWindowsRequest{}
+	mi := &file_twg_v1_twg_proto_msgTypes[107]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CompleteWindowsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CompleteWindowsRequest) ProtoMessage() {}
+
+func (x *CompleteWindowsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_twg_v1_twg_proto_msgTypes[107]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CompleteWindowsRequest.ProtoReflect.Descriptor instead.
+func (*CompleteWindowsRequest) Descriptor() ([]byte, []int) {
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{107}
+}
+
+func (x *CompleteWindowsRequest) GetCompletions() []*CompleteWindowRequest {
+	if x != nil {
+		return x.Completions
+	}
+	return nil
 }
 
 type StreamsRequest struct {
@@ -7847,7 +8246,7 @@ type StreamsRequest struct {
 
 func (x *StreamsRequest) Reset() {
 	*x = StreamsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[100]
+	mi := &file_twg_v1_twg_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7859,7 +8258,7 @@ func (x *StreamsRequest) String() string {
 func (*StreamsRequest) ProtoMessage() {}
 
 func (x *StreamsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[100]
+	mi := &file_twg_v1_twg_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7872,7 +8271,7 @@ func (x *StreamsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamsRequest.ProtoReflect.Descriptor instead.
 func (*StreamsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{100}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{108}
 }
 
 // Every stream that the store has an epoch or coverage of, in any lane.
@@ -7885,7 +8284,7 @@ type StreamsResponse struct {
 
 func (x *StreamsResponse) Reset() {
 	*x = StreamsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[101]
+	mi := &file_twg_v1_twg_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7897,7 +8296,7 @@ func (x *StreamsResponse) String() string {
 func (*StreamsResponse) ProtoMessage() {}
 
 func (x *StreamsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[101]
+	mi := &file_twg_v1_twg_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7910,7 +8309,7 @@ func (x *StreamsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamsResponse.ProtoReflect.Descriptor instead.
 func (*StreamsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{101}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *StreamsResponse) GetStreams() []*Stream {
@@ -7933,7 +8332,7 @@ type PruneRequest struct {
 
 func (x *PruneRequest) Reset() {
 	*x = PruneRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[102]
+	mi := &file_twg_v1_twg_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7945,7 +8344,7 @@ func (x *PruneRequest) String() string {
 func (*PruneRequest) ProtoMessage() {}
 
 func (x *PruneRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[102]
+	mi := &file_twg_v1_twg_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7958,7 +8357,7 @@ func (x *PruneRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PruneRequest.ProtoReflect.Descriptor instead.
 func (*PruneRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{102}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *PruneRequest) GetStreams() []*PruneStream {
@@ -7989,7 +8388,7 @@ type PruneStream struct {
 
 func (x *PruneStream) Reset() {
 	*x = PruneStream{}
-	mi := &file_twg_v1_twg_proto_msgTypes[103]
+	mi := &file_twg_v1_twg_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8001,7 +8400,7 @@ func (x *PruneStream) String() string {
 func (*PruneStream) ProtoMessage() {}
 
 func (x *PruneStream) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[103]
+	mi := &file_twg_v1_twg_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8014,7 +8413,7 @@ func (x *PruneStream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PruneStream.ProtoReflect.Descriptor instead.
 func (*PruneStream) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{103}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *PruneStream) GetStream() *Stream {
@@ -8047,7 +8446,7 @@ type PruneResponse struct {
 
 func (x *PruneResponse) Reset() {
 	*x = PruneResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[104]
+	mi := &file_twg_v1_twg_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8059,7 +8458,7 @@ func (x *PruneResponse) String() string {
 func (*PruneResponse) ProtoMessage() {}
 
 func (x *PruneResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[104]
+	mi := &file_twg_v1_twg_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8072,7 +8471,7 @@ func (x *PruneResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PruneResponse.ProtoReflect.Descriptor instead.
 func (*PruneResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{104}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *PruneResponse) GetStreams() []*PrunedStream {
@@ -8093,7 +8492,7 @@ type PrunedStream struct {
 
 func (x *PrunedStream) Reset() {
 	*x = PrunedStream{}
-	mi := &file_twg_v1_twg_proto_msgTypes[105]
+	mi := &file_twg_v1_twg_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8105,7 +8504,7 @@ func (x *PrunedStream) String() string {
 func (*PrunedStream) ProtoMessage() {}
 
 func (x *PrunedStream) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[105]
+	mi := &file_twg_v1_twg_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8118,7 +8517,7 @@ func (x *PrunedStream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrunedStream.ProtoReflect.Descriptor instead.
 func (*PrunedStream) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{105}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *PrunedStream) GetStream() *Stream {
@@ -8193,7 +8592,7 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x11ConfigureResponse\x128\n" +
 	"\fcapabilities\x18\x01 \x01(\v2\x14.twg.v1.CapabilitiesR\fcapabilities\x124\n" +
 	"\vdiagnostics\x18\x02 \x03(\v2\x12.twg.v1.DiagnosticR\vdiagnostics\x12\x1a\n" +
-	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\xfb\a\n" +
+	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\x8f\b\n" +
 	"\fCapabilities\x122\n" +
 	"\bposition\x18\x01 \x01(\x0e2\x16.twg.v1.PositionRegimeR\bposition\x12&\n" +
 	"\x06origin\x18\x02 \x01(\x0e2\x0e.twg.v1.OriginR\x06origin\x12\x18\n" +
@@ -8233,7 +8632,8 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\vanswer_time\x18) \x01(\v2\x12.twg.v1.AnswerTimeR\n" +
 	"answerTime\x12\x1f\n" +
 	"\vkeeps_start\x18* \x01(\bR\n" +
-	"keepsStart\"=\n" +
+	"keepsStart\x12\x12\n" +
+	"\x04bulk\x18+ \x01(\bR\x04bulk\"=\n" +
 	"\n" +
 	"AnswerTime\x12\x15\n" +
 	"\x06max_ms\x18\x01 \x01(\x03R\x05maxMs\x12\x18\n" +
@@ -8542,7 +8942,14 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x04from\x18\x02 \x01(\x03R\x04from\x12\x12\n" +
 	"\x04next\x18\x03 \x01(\x03R\x04next\x12&\n" +
 	"\x06limits\x18\x04 \x01(\v2\x0e.twg.v1.LimitsR\x06limits\x12\x16\n" +
-	"\x06bypass\x18\x05 \x01(\x04R\x06bypass\"\x92\x01\n" +
+	"\x06bypass\x18\x05 \x01(\x04R\x06bypass\"^\n" +
+	"\x14ReplayWindowsRequest\x12.\n" +
+	"\awindows\x18\x01 \x03(\v2\x14.twg.v1.ReplayWindowR\awindows\x12\x16\n" +
+	"\x06bypass\x18\x02 \x01(\x04R\x06bypass\"^\n" +
+	"\fReplayWindow\x12&\n" +
+	"\x06stream\x18\x01 \x01(\v2\x0e.twg.v1.StreamR\x06stream\x12\x12\n" +
+	"\x04from\x18\x02 \x01(\x03R\x04from\x12\x12\n" +
+	"\x04next\x18\x03 \x01(\x03R\x04next\"\x92\x01\n" +
 	"\vReplayEvent\x12+\n" +
 	"\x05batch\x18\x01 \x01(\v2\x13.twg.v1.ReplayBatchH\x00R\x05batch\x12(\n" +
 	"\x04done\x18\x02 \x01(\v2\x12.twg.v1.ReplayDoneH\x00R\x04done\x12%\n" +
@@ -8647,7 +9054,20 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x04done\x18\x03 \x03(\v2\x10.twg.v1.IntervalR\x04done\x12)\n" +
 	"\x05state\x18\x04 \x01(\x0e2\x13.twg.v1.WindowStateR\x05state\x126\n" +
 	"\runrecoverable\x18\x05 \x03(\v2\x10.twg.v1.IntervalR\runrecoverable\"\x18\n" +
-	"\x16CompleteWindowResponse\"\x10\n" +
+	"\x16CompleteWindowResponse\"I\n" +
+	"\x13ClaimWindowsRequest\x122\n" +
+	"\x06claims\x18\x01 \x03(\v2\x1a.twg.v1.ClaimWindowRequestR\x06claims\"H\n" +
+	"\x14ClaimWindowsResponse\x120\n" +
+	"\awindows\x18\x01 \x03(\v2\x16.twg.v1.RecoveryWindowR\awindows\"Y\n" +
+	"\x13RenewWindowsRequest\x12+\n" +
+	"\x06leases\x18\x01 \x03(\v2\x13.twg.v1.WindowLeaseR\x06leases\x12\x15\n" +
+	"\x06ttl_ms\x18\x02 \x01(\x03R\x05ttlMs\"3\n" +
+	"\vWindowLease\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x14\n" +
+	"\x05fence\x18\x02 \x01(\x04R\x05fence\"\x16\n" +
+	"\x14RenewWindowsResponse\"Y\n" +
+	"\x16CompleteWindowsRequest\x12?\n" +
+	"\vcompletions\x18\x01 \x03(\v2\x1d.twg.v1.CompleteWindowRequestR\vcompletions\"\x10\n" +
 	"\x0eStreamsRequest\";\n" +
 	"\x0fStreamsResponse\x12(\n" +
 	"\astreams\x18\x01 \x03(\v2\x0e.twg.v1.StreamR\astreams\"V\n" +
@@ -8744,13 +9164,14 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\bDescribe\x12\x17.twg.v1.DescribeRequest\x1a\x18.twg.v1.DescribeResponse\x12@\n" +
 	"\tConfigure\x12\x18.twg.v1.ConfigureRequest\x1a\x19.twg.v1.ConfigureResponse2?\n" +
 	"\x06Source\x125\n" +
-	"\x03Run\x12\x15.twg.v1.SourceCommand\x1a\x13.twg.v1.SourceEvent(\x010\x012\xaa\x02\n" +
+	"\x03Run\x12\x15.twg.v1.SourceCommand\x1a\x13.twg.v1.SourceEvent(\x010\x012\xf0\x02\n" +
 	"\x04Sink\x121\n" +
 	"\x03Run\x12\x13.twg.v1.SinkCommand\x1a\x11.twg.v1.SinkEvent(\x010\x01\x126\n" +
-	"\x06Replay\x12\x15.twg.v1.ReplayRequest\x1a\x13.twg.v1.ReplayEvent0\x01\x125\n" +
+	"\x06Replay\x12\x15.twg.v1.ReplayRequest\x1a\x13.twg.v1.ReplayEvent0\x01\x12D\n" +
+	"\rReplayWindows\x12\x1c.twg.v1.ReplayWindowsRequest\x1a\x13.twg.v1.ReplayEvent0\x01\x125\n" +
 	"\x04Held\x12\x13.twg.v1.HeldRequest\x1a\x18.twg.v1.CoverageResponse\x12B\n" +
 	"\vListRefused\x12\x1a.twg.v1.ListRefusedRequest\x1a\x15.twg.v1.RefusedRecord0\x01\x12<\n" +
-	"\tReadTable\x12\x18.twg.v1.ReadTableRequest\x1a\x13.twg.v1.TableValues0\x012\x8d\x06\n" +
+	"\tReadTable\x12\x18.twg.v1.ReadTableRequest\x1a\x13.twg.v1.TableValues0\x012\xf6\a\n" +
 	"\vOffsetStore\x12:\n" +
 	"\aAcquire\x12\x16.twg.v1.AcquireRequest\x1a\x17.twg.v1.AcquireResponse\x12=\n" +
 	"\bCoverage\x12\x17.twg.v1.CoverageRequest\x1a\x18.twg.v1.CoverageResponse\x12:\n" +
@@ -8763,7 +9184,10 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\vRenewWindow\x12\x1a.twg.v1.RenewWindowRequest\x1a\x1b.twg.v1.RenewWindowResponse\x12O\n" +
 	"\x0eCompleteWindow\x12\x1d.twg.v1.CompleteWindowRequest\x1a\x1e.twg.v1.CompleteWindowResponse\x12:\n" +
 	"\aStreams\x12\x16.twg.v1.StreamsRequest\x1a\x17.twg.v1.StreamsResponse\x124\n" +
-	"\x05Prune\x12\x14.twg.v1.PruneRequest\x1a\x15.twg.v1.PruneResponseB,Z*github.com/twg-io/twg/internal/twgpb;twgpbb\x06proto3"
+	"\x05Prune\x12\x14.twg.v1.PruneRequest\x1a\x15.twg.v1.PruneResponse\x12I\n" +
+	"\fClaimWindows\x12\x1b.twg.v1.ClaimWindowsRequest\x1a\x1c.twg.v1.ClaimWindowsResponse\x12I\n" +
+	"\fRenewWindows\x12\x1b.twg.v1.RenewWindowsRequest\x1a\x1c.twg.v1.RenewWindowsResponse\x12Q\n" +
+	"\x0fCompleteWindows\x12\x1e.twg.v1.CompleteWindowsRequest\x1a\x1e.twg.v1.CompleteWindowResponseB,Z*github.com/twg-io/twg/internal/twgpb;twgpbb\x06proto3"
 
 var (
 	file_twg_v1_twg_proto_rawDescOnce sync.Once
@@ -8778,7 +9202,7 @@ func file_twg_v1_twg_proto_rawDescGZIP() []byte {
 }
 
 var file_twg_v1_twg_proto_enumTypes = make([]protoimpl.EnumInfo, 14)
-var file_twg_v1_twg_proto_msgTypes = make([]protoimpl.MessageInfo, 106)
+var file_twg_v1_twg_proto_msgTypes = make([]protoimpl.MessageInfo, 114)
 var file_twg_v1_twg_proto_goTypes = []any{
 	(PluginKind)(0),                // 0: twg.v1.PluginKind
 	(PositionRegime)(0),            // 1: twg.v1.PositionRegime
@@ -8865,41 +9289,49 @@ var file_twg_v1_twg_proto_goTypes = []any{
 	(*Outcome)(nil),                // 82: twg.v1.Outcome
 	(*RejectedRow)(nil),            // 83: twg.v1.RejectedRow
 	(*ReplayRequest)(nil),          // 84: twg.v1.ReplayRequest
-	(*ReplayEvent)(nil),            // 85: twg.v1.ReplayEvent
-	(*ReplayBatch)(nil),            // 86: twg.v1.ReplayBatch
-	(*ReplayDone)(nil),             // 87: twg.v1.ReplayDone
-	(*AcquireRequest)(nil),         // 88: twg.v1.AcquireRequest
-	(*AcquireResponse)(nil),        // 89: twg.v1.AcquireResponse
-	(*AcquiredEpoch)(nil),          // 90: twg.v1.AcquiredEpoch
-	(*CoverageRequest)(nil),        // 91: twg.v1.CoverageRequest
-	(*HeldRequest)(nil),            // 92: twg.v1.HeldRequest
-	(*CoverageResponse)(nil),       // 93: twg.v1.CoverageResponse
-	(*StreamCoverage)(nil),         // 94: twg.v1.StreamCoverage
-	(*CursorsRequest)(nil),         // 95: twg.v1.CursorsRequest
-	(*CursorsResponse)(nil),        // 96: twg.v1.CursorsResponse
-	(*RecordRequest)(nil),          // 97: twg.v1.RecordRequest
-	(*CoverageRecord)(nil),         // 98: twg.v1.CoverageRecord
-	(*RecordResponse)(nil),         // 99: twg.v1.RecordResponse
-	(*FloorsRequest)(nil),          // 100: twg.v1.FloorsRequest
-	(*FloorsResponse)(nil),         // 101: twg.v1.FloorsResponse
-	(*StreamFloors)(nil),           // 102: twg.v1.StreamFloors
-	(*RecoveryWindow)(nil),         // 103: twg.v1.RecoveryWindow
-	(*WindowsRequest)(nil),         // 104: twg.v1.WindowsRequest
-	(*WindowsResponse)(nil),        // 105: twg.v1.WindowsResponse
-	(*PlanWindowsRequest)(nil),     // 106: twg.v1.PlanWindowsRequest
-	(*PlanWindowsResponse)(nil),    // 107: twg.v1.PlanWindowsResponse
-	(*ClaimWindowRequest)(nil),     // 108: twg.v1.ClaimWindowRequest
-	(*ClaimWindowResponse)(nil),    // 109: twg.v1.ClaimWindowResponse
-	(*RenewWindowRequest)(nil),     // 110: twg.v1.RenewWindowRequest
-	(*RenewWindowResponse)(nil),    // 111: twg.v1.RenewWindowResponse
-	(*CompleteWindowRequest)(nil),  // 112: twg.v1.CompleteWindowRequest
-	(*CompleteWindowResponse)(nil), // 113: twg.v1.CompleteWindowResponse
-	(*StreamsRequest)(nil),         // 114: twg.v1.StreamsRequest
-	(*StreamsResponse)(nil),        // 115: twg.v1.StreamsResponse
-	(*PruneRequest)(nil),           // 116: twg.v1.PruneRequest
-	(*PruneStream)(nil),            // 117: twg.v1.PruneStream
-	(*PruneResponse)(nil),          // 118: twg.v1.PruneResponse
-	(*PrunedStream)(nil),           // 119: twg.v1.PrunedStream
+	(*ReplayWindowsRequest)(nil),   // 85: twg.v1.ReplayWindowsRequest
+	(*ReplayWindow)(nil),           // 86: twg.v1.ReplayWindow
+	(*ReplayEvent)(nil),            // 87: twg.v1.ReplayEvent
+	(*ReplayBatch)(nil),            // 88: twg.v1.ReplayBatch
+	(*ReplayDone)(nil),             // 89: twg.v1.ReplayDone
+	(*AcquireRequest)(nil),         // 90: twg.v1.AcquireRequest
+	(*AcquireResponse)(nil),        // 91: twg.v1.AcquireResponse
+	(*AcquiredEpoch)(nil),          // 92: twg.v1.AcquiredEpoch
+	(*CoverageRequest)(nil),        // 93: twg.v1.CoverageRequest
+	(*HeldRequest)(nil),            // 94: twg.v1.HeldRequest
+	(*CoverageResponse)(nil),       // 95: twg.v1.CoverageResponse
+	(*StreamCoverage)(nil),         // 96: twg.v1.StreamCoverage
+	(*CursorsRequest)(nil),         // 97: twg.v1.CursorsRequest
+	(*CursorsResponse)(nil),        // 98: twg.v1.CursorsResponse
+	(*RecordRequest)(nil),          // 99: twg.v1.RecordRequest
+	(*CoverageRecord)(nil),         // 100: twg.v1.CoverageRecord
+	(*RecordResponse)(nil),         // 101: twg.v1.RecordResponse
+	(*FloorsRequest)(nil),          // 102: twg.v1.FloorsRequest
+	(*FloorsResponse)(nil),         // 103: twg.v1.FloorsResponse
+	(*StreamFloors)(nil),           // 104: twg.v1.StreamFloors
+	(*RecoveryWindow)(nil),         // 105: twg.v1.RecoveryWindow
+	(*WindowsRequest)(nil),         // 106: twg.v1.WindowsRequest
+	(*WindowsResponse)(nil),        // 107: twg.v1.WindowsResponse
+	(*PlanWindowsRequest)(nil),     // 108: twg.v1.PlanWindowsRequest
+	(*PlanWindowsResponse)(nil),    // 109: twg.v1.PlanWindowsResponse
+	(*ClaimWindowRequest)(nil),     // 110: twg.v1.ClaimWindowRequest
+	(*ClaimWindowResponse)(nil),    // 111: twg.v1.ClaimWindowResponse
+	(*RenewWindowRequest)(nil),     // 112: twg.v1.RenewWindowRequest
+	(*RenewWindowResponse)(nil),    // 113: twg.v1.RenewWindowResponse
+	(*CompleteWindowRequest)(nil),  // 114: twg.v1.CompleteWindowRequest
+	(*CompleteWindowResponse)(nil), // 115: twg.v1.CompleteWindowResponse
+	(*ClaimWindowsRequest)(nil),    // 116: twg.v1.ClaimWindowsRequest
+	(*ClaimWindowsResponse)(nil),   // 117: twg.v1.ClaimWindowsResponse
+	(*RenewWindowsRequest)(nil),    // 118: twg.v1.RenewWindowsRequest
+	(*WindowLease)(nil),            // 119: twg.v1.WindowLease
+	(*RenewWindowsResponse)(nil),   // 120: twg.v1.RenewWindowsResponse
+	(*CompleteWindowsRequest)(nil), // 121: twg.v1.CompleteWindowsRequest
+	(*StreamsRequest)(nil),         // 122: twg.v1.StreamsRequest
+	(*StreamsResponse)(nil),        // 123: twg.v1.StreamsResponse
+	(*PruneRequest)(nil),           // 124: twg.v1.PruneRequest
+	(*PruneStream)(nil),            // 125: twg.v1.PruneStream
+	(*PruneResponse)(nil),          // 126: twg.v1.PruneResponse
+	(*PrunedStream)(nil),           // 127: twg.v1.PrunedStream
 }
 var file_twg_v1_twg_proto_depIdxs = []int32{
 	0,   // 0: twg.v1.DescribeResponse.kind:type_name -> twg.v1.PluginKind
@@ -9007,94 +9439,108 @@ var file_twg_v1_twg_proto_depIdxs = []int32{
 	5,   // 102: twg.v1.RejectedRow.kind:type_name -> twg.v1.ErrorKind
 	26,  // 103: twg.v1.ReplayRequest.stream:type_name -> twg.v1.Stream
 	33,  // 104: twg.v1.ReplayRequest.limits:type_name -> twg.v1.Limits
-	86,  // 105: twg.v1.ReplayEvent.batch:type_name -> twg.v1.ReplayBatch
-	87,  // 106: twg.v1.ReplayEvent.done:type_name -> twg.v1.ReplayDone
-	32,  // 107: twg.v1.ReplayEvent.error:type_name -> twg.v1.Error
-	28,  // 108: twg.v1.ReplayBatch.spans:type_name -> twg.v1.Span
-	28,  // 109: twg.v1.ReplayDone.read:type_name -> twg.v1.Span
-	26,  // 110: twg.v1.AcquireRequest.streams:type_name -> twg.v1.Stream
-	90,  // 111: twg.v1.AcquireResponse.streams:type_name -> twg.v1.AcquiredEpoch
-	26,  // 112: twg.v1.AcquiredEpoch.stream:type_name -> twg.v1.Stream
-	27,  // 113: twg.v1.AcquiredEpoch.epoch:type_name -> twg.v1.Epoch
-	26,  // 114: twg.v1.CoverageRequest.streams:type_name -> twg.v1.Stream
-	26,  // 115: twg.v1.HeldRequest.streams:type_name -> twg.v1.Stream
-	94,  // 116: twg.v1.CoverageResponse.streams:type_name -> twg.v1.StreamCoverage
-	26,  // 117: twg.v1.StreamCoverage.stream:type_name -> twg.v1.Stream
-	30,  // 118: twg.v1.StreamCoverage.held:type_name -> twg.v1.Interval
-	31,  // 119: twg.v1.StreamCoverage.void:type_name -> twg.v1.VoidInterval
-	30,  // 120: twg.v1.StreamCoverage.set_aside:type_name -> twg.v1.Interval
-	26,  // 121: twg.v1.CursorsRequest.streams:type_name -> twg.v1.Stream
-	29,  // 122: twg.v1.CursorsResponse.cursors:type_name -> twg.v1.Cursor
-	98,  // 123: twg.v1.RecordRequest.records:type_name -> twg.v1.CoverageRecord
-	26,  // 124: twg.v1.CoverageRecord.stream:type_name -> twg.v1.Stream
-	27,  // 125: twg.v1.CoverageRecord.epoch:type_name -> twg.v1.Epoch
-	30,  // 126: twg.v1.CoverageRecord.held:type_name -> twg.v1.Interval
-	31,  // 127: twg.v1.CoverageRecord.void:type_name -> twg.v1.VoidInterval
-	30,  // 128: twg.v1.CoverageRecord.set_aside:type_name -> twg.v1.Interval
-	30,  // 129: twg.v1.CoverageRecord.lost:type_name -> twg.v1.Interval
-	26,  // 130: twg.v1.FloorsRequest.streams:type_name -> twg.v1.Stream
-	102, // 131: twg.v1.FloorsResponse.streams:type_name -> twg.v1.StreamFloors
-	26,  // 132: twg.v1.StreamFloors.stream:type_name -> twg.v1.Stream
-	26,  // 133: twg.v1.RecoveryWindow.stream:type_name -> twg.v1.Stream
-	13,  // 134: twg.v1.RecoveryWindow.state:type_name -> twg.v1.WindowState
-	26,  // 135: twg.v1.WindowsRequest.streams:type_name -> twg.v1.Stream
-	103, // 136: twg.v1.WindowsResponse.windows:type_name -> twg.v1.RecoveryWindow
-	103, // 137: twg.v1.PlanWindowsRequest.windows:type_name -> twg.v1.RecoveryWindow
-	103, // 138: twg.v1.PlanWindowsResponse.inserted:type_name -> twg.v1.RecoveryWindow
-	103, // 139: twg.v1.ClaimWindowResponse.window:type_name -> twg.v1.RecoveryWindow
-	30,  // 140: twg.v1.CompleteWindowRequest.done:type_name -> twg.v1.Interval
-	13,  // 141: twg.v1.CompleteWindowRequest.state:type_name -> twg.v1.WindowState
-	30,  // 142: twg.v1.CompleteWindowRequest.unrecoverable:type_name -> twg.v1.Interval
-	26,  // 143: twg.v1.StreamsResponse.streams:type_name -> twg.v1.Stream
-	117, // 144: twg.v1.PruneRequest.streams:type_name -> twg.v1.PruneStream
-	26,  // 145: twg.v1.PruneStream.stream:type_name -> twg.v1.Stream
-	119, // 146: twg.v1.PruneResponse.streams:type_name -> twg.v1.PrunedStream
-	26,  // 147: twg.v1.PrunedStream.stream:type_name -> twg.v1.Stream
-	14,  // 148: twg.v1.Plugin.Describe:input_type -> twg.v1.DescribeRequest
-	17,  // 149: twg.v1.Plugin.Configure:input_type -> twg.v1.ConfigureRequest
-	36,  // 150: twg.v1.Source.Run:input_type -> twg.v1.SourceCommand
-	67,  // 151: twg.v1.Sink.Run:input_type -> twg.v1.SinkCommand
-	84,  // 152: twg.v1.Sink.Replay:input_type -> twg.v1.ReplayRequest
-	92,  // 153: twg.v1.Sink.Held:input_type -> twg.v1.HeldRequest
-	76,  // 154: twg.v1.Sink.ListRefused:input_type -> twg.v1.ListRefusedRequest
-	74,  // 155: twg.v1.Sink.ReadTable:input_type -> twg.v1.ReadTableRequest
-	88,  // 156: twg.v1.OffsetStore.Acquire:input_type -> twg.v1.AcquireRequest
-	91,  // 157: twg.v1.OffsetStore.Coverage:input_type -> twg.v1.CoverageRequest
-	95,  // 158: twg.v1.OffsetStore.Cursors:input_type -> twg.v1.CursorsRequest
-	97,  // 159: twg.v1.OffsetStore.Record:input_type -> twg.v1.RecordRequest
-	100, // 160: twg.v1.OffsetStore.Floors:input_type -> twg.v1.FloorsRequest
-	104, // 161: twg.v1.OffsetStore.Windows:input_type -> twg.v1.WindowsRequest
-	106, // 162: twg.v1.OffsetStore.PlanWindows:input_type -> twg.v1.PlanWindowsRequest
-	108, // 163: twg.v1.OffsetStore.ClaimWindow:input_type -> twg.v1.ClaimWindowRequest
-	110, // 164: twg.v1.OffsetStore.RenewWindow:input_type -> twg.v1.RenewWindowRequest
-	112, // 165: twg.v1.OffsetStore.CompleteWindow:input_type -> twg.v1.CompleteWindowRequest
-	114, // 166: twg.v1.OffsetStore.Streams:input_type -> twg.v1.StreamsRequest
-	116, // 167: twg.v1.OffsetStore.Prune:input_type -> twg.v1.PruneRequest
-	15,  // 168: twg.v1.Plugin.Describe:output_type -> twg.v1.DescribeResponse
-	21,  // 169: twg.v1.Plugin.Configure:output_type -> twg.v1.ConfigureResponse
-	37,  // 170: twg.v1.Source.Run:output_type -> twg.v1.SourceEvent
-	68,  // 171: twg.v1.Sink.Run:output_type -> twg.v1.SinkEvent
-	85,  // 172: twg.v1.Sink.Replay:output_type -> twg.v1.ReplayEvent
-	93,  // 173: twg.v1.Sink.Held:output_type -> twg.v1.CoverageResponse
-	77,  // 174: twg.v1.Sink.ListRefused:output_type -> twg.v1.RefusedRecord
-	75,  // 175: twg.v1.Sink.ReadTable:output_type -> twg.v1.TableValues
-	89,  // 176: twg.v1.OffsetStore.Acquire:output_type -> twg.v1.AcquireResponse
-	93,  // 177: twg.v1.OffsetStore.Coverage:output_type -> twg.v1.CoverageResponse
-	96,  // 178: twg.v1.OffsetStore.Cursors:output_type -> twg.v1.CursorsResponse
-	99,  // 179: twg.v1.OffsetStore.Record:output_type -> twg.v1.RecordResponse
-	101, // 180: twg.v1.OffsetStore.Floors:output_type -> twg.v1.FloorsResponse
-	105, // 181: twg.v1.OffsetStore.Windows:output_type -> twg.v1.WindowsResponse
-	107, // 182: twg.v1.OffsetStore.PlanWindows:output_type -> twg.v1.PlanWindowsResponse
-	109, // 183: twg.v1.OffsetStore.ClaimWindow:output_type -> twg.v1.ClaimWindowResponse
-	111, // 184: twg.v1.OffsetStore.RenewWindow:output_type -> twg.v1.RenewWindowResponse
-	113, // 185: twg.v1.OffsetStore.CompleteWindow:output_type -> twg.v1.CompleteWindowResponse
-	115, // 186: twg.v1.OffsetStore.Streams:output_type -> twg.v1.StreamsResponse
-	118, // 187: twg.v1.OffsetStore.Prune:output_type -> twg.v1.PruneResponse
-	168, // [168:188] is the sub-list for method output_type
-	148, // [148:168] is the sub-list for method input_type
-	148, // [148:148] is the sub-list for extension type_name
-	148, // [148:148] is the sub-list for extension extendee
-	0,   // [0:148] is the sub-list for field type_name
+	86,  // 105: twg.v1.ReplayWindowsRequest.windows:type_name -> twg.v1.ReplayWindow
+	26,  // 106: twg.v1.ReplayWindow.stream:type_name -> twg.v1.Stream
+	88,  // 107: twg.v1.ReplayEvent.batch:type_name -> twg.v1.ReplayBatch
+	89,  // 108: twg.v1.ReplayEvent.done:type_name -> twg.v1.ReplayDone
+	32,  // 109: twg.v1.ReplayEvent.error:type_name -> twg.v1.Error
+	28,  // 110: twg.v1.ReplayBatch.spans:type_name -> twg.v1.Span
+	28,  // 111: twg.v1.ReplayDone.read:type_name -> twg.v1.Span
+	26,  // 112: twg.v1.AcquireRequest.streams:type_name -> twg.v1.Stream
+	92,  // 113: twg.v1.AcquireResponse.streams:type_name -> twg.v1.AcquiredEpoch
+	26,  // 114: twg.v1.AcquiredEpoch.stream:type_name -> twg.v1.Stream
+	27,  // 115: twg.v1.AcquiredEpoch.epoch:type_name -> twg.v1.Epoch
+	26,  // 116: twg.v1.CoverageRequest.streams:type_name -> twg.v1.Stream
+	26,  // 117: twg.v1.HeldRequest.streams:type_name -> twg.v1.Stream
+	96,  // 118: twg.v1.CoverageResponse.streams:type_name -> twg.v1.StreamCoverage
+	26,  // 119: twg.v1.StreamCoverage.stream:type_name -> twg.v1.Stream
+	30,  // 120: twg.v1.StreamCoverage.held:type_name -> twg.v1.Interval
+	31,  // 121: twg.v1.StreamCoverage.void:type_name -> twg.v1.VoidInterval
+	30,  // 122: twg.v1.StreamCoverage.set_aside:type_name -> twg.v1.Interval
+	26,  // 123: twg.v1.CursorsRequest.streams:type_name -> twg.v1.Stream
+	29,  // 124: twg.v1.CursorsResponse.cursors:type_name -> twg.v1.Cursor
+	100, // 125: twg.v1.RecordRequest.records:type_name -> twg.v1.CoverageRecord
+	26,  // 126: twg.v1.CoverageRecord.stream:type_name -> twg.v1.Stream
+	27,  // 127: twg.v1.CoverageRecord.epoch:type_name -> twg.v1.Epoch
+	30,  // 128: twg.v1.CoverageRecord.held:type_name -> twg.v1.Interval
+	31,  // 129: twg.v1.CoverageRecord.void:type_name -> twg.v1.VoidInterval
+	30,  // 130: twg.v1.CoverageRecord.set_aside:type_name -> twg.v1.Interval
+	30,  // 131: twg.v1.CoverageRecord.lost:type_name -> twg.v1.Interval
+	26,  // 132: twg.v1.FloorsRequest.streams:type_name -> twg.v1.Stream
+	104, // 133: twg.v1.FloorsResponse.streams:type_name -> twg.v1.StreamFloors
+	26,  // 134: twg.v1.StreamFloors.stream:type_name -> twg.v1.Stream
+	26,  // 135: twg.v1.RecoveryWindow.stream:type_name -> twg.v1.Stream
+	13,  // 136: twg.v1.RecoveryWindow.state:type_name -> twg.v1.WindowState
+	26,  // 137: twg.v1.WindowsRequest.streams:type_name -> twg.v1.Stream
+	105, // 138: twg.v1.WindowsResponse.windows:type_name -> twg.v1.RecoveryWindow
+	105, // 139: twg.v1.PlanWindowsRequest.windows:type_name -> twg.v1.RecoveryWindow
+	105, // 140: twg.v1.PlanWindowsResponse.inserted:type_name -> twg.v1.RecoveryWindow
+	105, // 141: twg.v1.ClaimWindowResponse.window:type_name -> twg.v1.RecoveryWindow
+	30,  // 142: twg.v1.CompleteWindowRequest.done:type_name -> twg.v1.Interval
+	13,  // 143: twg.v1.CompleteWindowRequest.state:type_name -> twg.v1.WindowState
+	30,  // 144: twg.v1.CompleteWindowRequest.unrecoverable:type_name -> twg.v1.Interval
+	110, // 145: twg.v1.ClaimWindowsRequest.claims:type_name -> twg.v1.ClaimWindowRequest
+	105, // 146: twg.v1.ClaimWindowsResponse.windows:type_name -> twg.v1.RecoveryWindow
+	119, // 147: twg.v1.RenewWindowsRequest.leases:type_name -> twg.v1.WindowLease
+	114, // 148: twg.v1.CompleteWindowsRequest.completions:type_name -> twg.v1.CompleteWindowRequest
+	26,  // 149: twg.v1.StreamsResponse.streams:type_name -> twg.v1.Stream
+	125, // 150: twg.v1.PruneRequest.streams:type_name -> twg.v1.PruneStream
+	26,  // 151: twg.v1.PruneStream.stream:type_name -> twg.v1.Stream
+	127, // 152: twg.v1.PruneResponse.streams:type_name -> twg.v1.PrunedStream
+	26,  // 153: twg.v1.PrunedStream.stream:type_name -> twg.v1.Stream
+	14,  // 154: twg.v1.Plugin.Describe:input_type -> twg.v1.DescribeRequest
+	17,  // 155: twg.v1.Plugin.Configure:input_type -> twg.v1.ConfigureRequest
+	36,  // 156: twg.v1.Source.Run:input_type -> twg.v1.SourceCommand
+	67,  // 157: twg.v1.Sink.Run:input_type -> twg.v1.SinkCommand
+	84,  // 158: twg.v1.Sink.Replay:input_type -> twg.v1.ReplayRequest
+	85,  // 159: twg.v1.Sink.ReplayWindows:input_type -> twg.v1.ReplayWindowsRequest
+	94,  // 160: twg.v1.Sink.Held:input_type -> twg.v1.HeldRequest
+	76,  // 161: twg.v1.Sink.ListRefused:input_type -> twg.v1.ListRefusedRequest
+	74,  // 162: twg.v1.Sink.ReadTable:input_type -> twg.v1.ReadTableRequest
+	90,  // 163: twg.v1.OffsetStore.Acquire:input_type -> twg.v1.AcquireRequest
+	93,  // 164: twg.v1.OffsetStore.Coverage:input_type -> twg.v1.CoverageRequest
+	97,  // 165: twg.v1.OffsetStore.Cursors:input_type -> twg.v1.CursorsRequest
+	99,  // 166: twg.v1.OffsetStore.Record:input_type -> twg.v1.RecordRequest
+	102, // 167: twg.v1.OffsetStore.Floors:input_type -> twg.v1.FloorsRequest
+	106, // 168: twg.v1.OffsetStore.Windows:input_type -> twg.v1.WindowsRequest
+	108, // 169: twg.v1.OffsetStore.PlanWindows:input_type -> twg.v1.PlanWindowsRequest
+	110, // 170: twg.v1.OffsetStore.ClaimWindow:input_type -> twg.v1.ClaimWindowRequest
+	112, // 171: twg.v1.OffsetStore.RenewWindow:input_type -> twg.v1.RenewWindowRequest
+	114, // 172: twg.v1.OffsetStore.CompleteWindow:input_type -> twg.v1.CompleteWindowRequest
+	122, // 173: twg.v1.OffsetStore.Streams:input_type -> twg.v1.StreamsRequest
+	124, // 174: twg.v1.OffsetStore.Prune:input_type -> twg.v1.PruneRequest
+	116, // 175: twg.v1.OffsetStore.ClaimWindows:input_type -> twg.v1.ClaimWindowsRequest
+	118, // 176: twg.v1.OffsetStore.RenewWindows:input_type -> twg.v1.RenewWindowsRequest
+	121, // 177: twg.v1.OffsetStore.CompleteWindows:input_type -> twg.v1.CompleteWindowsRequest
+	15,  // 178: twg.v1.Plugin.Describe:output_type -> twg.v1.DescribeResponse
+	21,  // 179: twg.v1.Plugin.Configure:output_type -> twg.v1.ConfigureResponse
+	37,  // 180: twg.v1.Source.Run:output_type -> twg.v1.SourceEvent
+	68,  // 181: twg.v1.Sink.Run:output_type -> twg.v1.SinkEvent
+	87,  // 182: twg.v1.Sink.Replay:output_type -> twg.v1.ReplayEvent
+	87,  // 183: twg.v1.Sink.ReplayWindows:output_type -> twg.v1.ReplayEvent
+	95,  // 184: twg.v1.Sink.Held:output_type -> twg.v1.CoverageResponse
+	77,  // 185: twg.v1.Sink.ListRefused:output_type -> twg.v1.RefusedRecord
+	75,  // 186: twg.v1.Sink.ReadTable:output_type -> twg.v1.TableValues
+	91,  // 187: twg.v1.OffsetStore.Acquire:output_type -> twg.v1.AcquireResponse
+	95,  // 188: twg.v1.OffsetStore.Coverage:output_type -> twg.v1.CoverageResponse
+	98,  // 189: twg.v1.OffsetStore.Cursors:output_type -> twg.v1.CursorsResponse
+	101, // 190: twg.v1.OffsetStore.Record:output_type -> twg.v1.RecordResponse
+	103, // 191: twg.v1.OffsetStore.Floors:output_type -> twg.v1.FloorsResponse
+	107, // 192: twg.v1.OffsetStore.Windows:output_type -> twg.v1.WindowsResponse
+	109, // 193: twg.v1.OffsetStore.PlanWindows:output_type -> twg.v1.PlanWindowsResponse
+	111, // 194: twg.v1.OffsetStore.ClaimWindow:output_type -> twg.v1.ClaimWindowResponse
+	113, // 195: twg.v1.OffsetStore.RenewWindow:output_type -> twg.v1.RenewWindowResponse
+	115, // 196: twg.v1.OffsetStore.CompleteWindow:output_type -> twg.v1.CompleteWindowResponse
+	123, // 197: twg.v1.OffsetStore.Streams:output_type -> twg.v1.StreamsResponse
+	126, // 198: twg.v1.OffsetStore.Prune:output_type -> twg.v1.PruneResponse
+	117, // 199: twg.v1.OffsetStore.ClaimWindows:output_type -> twg.v1.ClaimWindowsResponse
+	120, // 200: twg.v1.OffsetStore.RenewWindows:output_type -> twg.v1.RenewWindowsResponse
+	115, // 201: twg.v1.OffsetStore.CompleteWindows:output_type -> twg.v1.CompleteWindowResponse
+	178, // [178:202] is the sub-list for method output_type
+	154, // [154:178] is the sub-list for method input_type
+	154, // [154:154] is the sub-list for extension type_name
+	154, // [154:154] is the sub-list for extension extendee
+	0,   // [0:154] is the sub-list for field type_name
 }
 
 func init() { file_twg_v1_twg_proto_init() }
@@ -9149,7 +9595,7 @@ func file_twg_v1_twg_proto_init() {
 		(*SinkEvent_Pong)(nil),
 		(*SinkEvent_Flushed)(nil),
 	}
-	file_twg_v1_twg_proto_msgTypes[71].OneofWrappers = []any{
+	file_twg_v1_twg_proto_msgTypes[73].OneofWrappers = []any{
 		(*ReplayEvent_Batch)(nil),
 		(*ReplayEvent_Done)(nil),
 		(*ReplayEvent_Error)(nil),
@@ -9160,7 +9606,7 @@ func file_twg_v1_twg_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_twg_v1_twg_proto_rawDesc), len(file_twg_v1_twg_proto_rawDesc)),
 			NumEnums:      14,
-			NumMessages:   106,
+			NumMessages:   114,
 			NumExtensions: 0,
 			NumServices:   4,
 		},

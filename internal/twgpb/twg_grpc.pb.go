@@ -282,11 +282,12 @@ var Source_ServiceDesc = grpc.ServiceDesc{
 }
 
 const (
-	Sink_Run_FullMethodName         = "/twg.v1.Sink/Run"
-	Sink_Replay_FullMethodName      = "/twg.v1.Sink/Replay"
-	Sink_Held_FullMethodName        = "/twg.v1.Sink/Held"
-	Sink_ListRefused_FullMethodName = "/twg.v1.Sink/ListRefused"
-	Sink_ReadTable_FullMethodName   = "/twg.v1.Sink/ReadTable"
+	Sink_Run_FullMethodName           = "/twg.v1.Sink/Run"
+	Sink_Replay_FullMethodName        = "/twg.v1.Sink/Replay"
+	Sink_ReplayWindows_FullMethodName = "/twg.v1.Sink/ReplayWindows"
+	Sink_Held_FullMethodName          = "/twg.v1.Sink/Held"
+	Sink_ListRefused_FullMethodName   = "/twg.v1.Sink/ListRefused"
+	Sink_ReadTable_FullMethodName     = "/twg.v1.Sink/ReadTable"
 )
 
 // SinkClient is the client API for Sink service.
@@ -298,6 +299,8 @@ type SinkClient interface {
 	Run(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[SinkCommand, SinkEvent], error)
 	// Only with capability replayable.
 	Replay(ctx context.Context, in *ReplayRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ReplayEvent], error)
+	// Only with capability bulk.
+	ReplayWindows(ctx context.Context, in *ReplayWindowsRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ReplayEvent], error)
 	// What the target holds now. Only with feature "roles" and capability own_coverage.
 	Held(ctx context.Context, in *HeldRequest, opts ...grpc.CallOption) (*CoverageResponse, error)
 	// Only with capability keeps_refused. It may run beside a session.
@@ -346,6 +349,25 @@ func (c *sinkClient) Replay(ctx context.Context, in *ReplayRequest, opts ...grpc
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Sink_ReplayClient = grpc.ServerStreamingClient[ReplayEvent]
 
+func (c *sinkClient) ReplayWindows(ctx context.Context, in *ReplayWindowsRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ReplayEvent], error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	stream, err := c.cc.NewStream(ctx, &Sink_ServiceDesc.Streams[2], Sink_ReplayWindows_FullMethodName, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	x := &grpc.GenericClientStream[ReplayWindowsRequest, ReplayEvent]{ClientStream: stream}
+	if err := x.ClientStream.SendMsg(in); err != nil {
+		return nil, err
+	}
+	if err := x.ClientStream.CloseSend(); err != nil {
+		return nil, err
+	}
+	return x, nil
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type Sink_ReplayWindowsClient = grpc.ServerStreamingClient[ReplayEvent]
+
 func (c *sinkClient) Held(ctx context.Context, in *HeldRequest, opts ...grpc.CallOption) (*CoverageResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(CoverageResponse)
@@ -358,7 +380,7 @@ func (c *sinkClient) Held(ctx context.Context, in *HeldRequest, opts ...grpc.Cal
 
 func (c *sinkClient) ListRefused(ctx context.Context, in *ListRefusedRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[RefusedRecord], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	stream, err := c.cc.NewStream(ctx, &Sink_ServiceDesc.Streams[2], Sink_ListRefused_FullMethodName, cOpts...)
+	stream, err := c.cc.NewStream(ctx, &Sink_ServiceDesc.Streams[3], Sink_ListRefused_FullMethodName, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -377,7 +399,7 @@ type Sink_ListRefusedClient = grpc.ServerStreamingClient[RefusedRecord]
 
 func (c *sinkClient) ReadTable(ctx context.Context, in *ReadTableRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[TableValues], error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	stream, err := c.cc.NewStream(ctx, &Sink_ServiceDesc.Streams[3], Sink_ReadTable_FullMethodName, cOpts...)
+	stream, err := c.cc.NewStream(ctx, &Sink_ServiceDesc.Streams[4], Sink_ReadTable_FullMethodName, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -403,6 +425,8 @@ type SinkServer interface {
 	Run(grpc.BidiStreamingServer[SinkCommand, SinkEvent]) error
 	// Only with capability replayable.
 	Replay(*ReplayRequest, grpc.ServerStreamingServer[ReplayEvent]) error
+	// Only with capability bulk.
+	ReplayWindows(*ReplayWindowsRequest, grpc.ServerStreamingServer[ReplayEvent]) error
 	// What the target holds now. Only with feature "roles" and capability own_coverage.
 	Held(context.Context, *HeldRequest) (*CoverageResponse, error)
 	// Only with capability keeps_refused. It may run beside a session.
@@ -424,6 +448,9 @@ func (UnimplementedSinkServer) Run(grpc.BidiStreamingServer[SinkCommand, SinkEve
 }
 func (UnimplementedSinkServer) Replay(*ReplayRequest, grpc.ServerStreamingServer[ReplayEvent]) error {
 	return status.Error(codes.Unimplemented, "method Replay not implemented")
+}
+func (UnimplementedSinkServer) ReplayWindows(*ReplayWindowsRequest, grpc.ServerStreamingServer[ReplayEvent]) error {
+	return status.Error(codes.Unimplemented, "method ReplayWindows not implemented")
 }
 func (UnimplementedSinkServer) Held(context.Context, *HeldRequest) (*CoverageResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Held not implemented")
@@ -472,6 +499,17 @@ func _Sink_Replay_Handler(srv interface{}, stream grpc.ServerStream) error {
 
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Sink_ReplayServer = grpc.ServerStreamingServer[ReplayEvent]
+
+func _Sink_ReplayWindows_Handler(srv interface{}, stream grpc.ServerStream) error {
+	m := new(ReplayWindowsRequest)
+	if err := stream.RecvMsg(m); err != nil {
+		return err
+	}
+	return srv.(SinkServer).ReplayWindows(m, &grpc.GenericServerStream[ReplayWindowsRequest, ReplayEvent]{ServerStream: stream})
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type Sink_ReplayWindowsServer = grpc.ServerStreamingServer[ReplayEvent]
 
 func _Sink_Held_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(HeldRequest)
@@ -538,6 +576,11 @@ var Sink_ServiceDesc = grpc.ServiceDesc{
 			ServerStreams: true,
 		},
 		{
+			StreamName:    "ReplayWindows",
+			Handler:       _Sink_ReplayWindows_Handler,
+			ServerStreams: true,
+		},
+		{
 			StreamName:    "ListRefused",
 			Handler:       _Sink_ListRefused_Handler,
 			ServerStreams: true,
@@ -552,18 +595,21 @@ var Sink_ServiceDesc = grpc.ServiceDesc{
 }
 
 const (
-	OffsetStore_Acquire_FullMethodName        = "/twg.v1.OffsetStore/Acquire"
-	OffsetStore_Coverage_FullMethodName       = "/twg.v1.OffsetStore/Coverage"
-	OffsetStore_Cursors_FullMethodName        = "/twg.v1.OffsetStore/Cursors"
-	OffsetStore_Record_FullMethodName         = "/twg.v1.OffsetStore/Record"
-	OffsetStore_Floors_FullMethodName         = "/twg.v1.OffsetStore/Floors"
-	OffsetStore_Windows_FullMethodName        = "/twg.v1.OffsetStore/Windows"
-	OffsetStore_PlanWindows_FullMethodName    = "/twg.v1.OffsetStore/PlanWindows"
-	OffsetStore_ClaimWindow_FullMethodName    = "/twg.v1.OffsetStore/ClaimWindow"
-	OffsetStore_RenewWindow_FullMethodName    = "/twg.v1.OffsetStore/RenewWindow"
-	OffsetStore_CompleteWindow_FullMethodName = "/twg.v1.OffsetStore/CompleteWindow"
-	OffsetStore_Streams_FullMethodName        = "/twg.v1.OffsetStore/Streams"
-	OffsetStore_Prune_FullMethodName          = "/twg.v1.OffsetStore/Prune"
+	OffsetStore_Acquire_FullMethodName         = "/twg.v1.OffsetStore/Acquire"
+	OffsetStore_Coverage_FullMethodName        = "/twg.v1.OffsetStore/Coverage"
+	OffsetStore_Cursors_FullMethodName         = "/twg.v1.OffsetStore/Cursors"
+	OffsetStore_Record_FullMethodName          = "/twg.v1.OffsetStore/Record"
+	OffsetStore_Floors_FullMethodName          = "/twg.v1.OffsetStore/Floors"
+	OffsetStore_Windows_FullMethodName         = "/twg.v1.OffsetStore/Windows"
+	OffsetStore_PlanWindows_FullMethodName     = "/twg.v1.OffsetStore/PlanWindows"
+	OffsetStore_ClaimWindow_FullMethodName     = "/twg.v1.OffsetStore/ClaimWindow"
+	OffsetStore_RenewWindow_FullMethodName     = "/twg.v1.OffsetStore/RenewWindow"
+	OffsetStore_CompleteWindow_FullMethodName  = "/twg.v1.OffsetStore/CompleteWindow"
+	OffsetStore_Streams_FullMethodName         = "/twg.v1.OffsetStore/Streams"
+	OffsetStore_Prune_FullMethodName           = "/twg.v1.OffsetStore/Prune"
+	OffsetStore_ClaimWindows_FullMethodName    = "/twg.v1.OffsetStore/ClaimWindows"
+	OffsetStore_RenewWindows_FullMethodName    = "/twg.v1.OffsetStore/RenewWindows"
+	OffsetStore_CompleteWindows_FullMethodName = "/twg.v1.OffsetStore/CompleteWindows"
 )
 
 // OffsetStoreClient is the client API for OffsetStore service.
@@ -585,6 +631,10 @@ type OffsetStoreClient interface {
 	CompleteWindow(ctx context.Context, in *CompleteWindowRequest, opts ...grpc.CallOption) (*CompleteWindowResponse, error)
 	Streams(ctx context.Context, in *StreamsRequest, opts ...grpc.CallOption) (*StreamsResponse, error)
 	Prune(ctx context.Context, in *PruneRequest, opts ...grpc.CallOption) (*PruneResponse, error)
+	// These only with capability bulk.
+	ClaimWindows(ctx context.Context, in *ClaimWindowsRequest, opts ...grpc.CallOption) (*ClaimWindowsResponse, error)
+	RenewWindows(ctx context.Context, in *RenewWindowsRequest, opts ...grpc.CallOption) (*RenewWindowsResponse, error)
+	CompleteWindows(ctx context.Context, in *CompleteWindowsRequest, opts ...grpc.CallOption) (*CompleteWindowResponse, error)
 }
 
 type offsetStoreClient struct {
@@ -715,6 +765,36 @@ func (c *offsetStoreClient) Prune(ctx context.Context, in *PruneRequest, opts ..
 	return out, nil
 }
 
+func (c *offsetStoreClient) ClaimWindows(ctx context.Context, in *ClaimWindowsRequest, opts ...grpc.CallOption) (*ClaimWindowsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ClaimWindowsResponse)
+	err := c.cc.Invoke(ctx, OffsetStore_ClaimWindows_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *offsetStoreClient) RenewWindows(ctx context.Context, in *RenewWindowsRequest, opts ...grpc.CallOption) (*RenewWindowsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(RenewWindowsResponse)
+	err := c.cc.Invoke(ctx, OffsetStore_RenewWindows_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *offsetStoreClient) CompleteWindows(ctx context.Context, in *CompleteWindowsRequest, opts ...grpc.CallOption) (*CompleteWindowResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(CompleteWindowResponse)
+	err := c.cc.Invoke(ctx, OffsetStore_CompleteWindows_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // OffsetStoreServer is the server API for OffsetStore service.
 // All implementations must embed UnimplementedOffsetStoreServer
 // for forward compatibility.
@@ -734,6 +814,10 @@ type OffsetStoreServer interface {
 	CompleteWindow(context.Context, *CompleteWindowRequest) (*CompleteWindowResponse, error)
 	Streams(context.Context, *StreamsRequest) (*StreamsResponse, error)
 	Prune(context.Context, *PruneRequest) (*PruneResponse, error)
+	// These only with capability bulk.
+	ClaimWindows(context.Context, *ClaimWindowsRequest) (*ClaimWindowsResponse, error)
+	RenewWindows(context.Context, *RenewWindowsRequest) (*RenewWindowsResponse, error)
+	CompleteWindows(context.Context, *CompleteWindowsRequest) (*CompleteWindowResponse, error)
 	mustEmbedUnimplementedOffsetStoreServer()
 }
 
@@ -779,6 +863,15 @@ func (UnimplementedOffsetStoreServer) Streams(context.Context, *StreamsRequest) 
 }
 func (UnimplementedOffsetStoreServer) Prune(context.Context, *PruneRequest) (*PruneResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Prune not implemented")
+}
+func (UnimplementedOffsetStoreServer) ClaimWindows(context.Context, *ClaimWindowsRequest) (*ClaimWindowsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ClaimWindows not implemented")
+}
+func (UnimplementedOffsetStoreServer) RenewWindows(context.Context, *RenewWindowsRequest) (*RenewWindowsResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method RenewWindows not implemented")
+}
+func (UnimplementedOffsetStoreServer) CompleteWindows(context.Context, *CompleteWindowsRequest) (*CompleteWindowResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method CompleteWindows not implemented")
 }
 func (UnimplementedOffsetStoreServer) mustEmbedUnimplementedOffsetStoreServer() {}
 func (UnimplementedOffsetStoreServer) testEmbeddedByValue()                     {}
@@ -1017,6 +1110,60 @@ func _OffsetStore_Prune_Handler(srv interface{}, ctx context.Context, dec func(i
 	return interceptor(ctx, in, info, handler)
 }
 
+func _OffsetStore_ClaimWindows_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ClaimWindowsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(OffsetStoreServer).ClaimWindows(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: OffsetStore_ClaimWindows_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(OffsetStoreServer).ClaimWindows(ctx, req.(*ClaimWindowsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _OffsetStore_RenewWindows_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(RenewWindowsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(OffsetStoreServer).RenewWindows(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: OffsetStore_RenewWindows_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(OffsetStoreServer).RenewWindows(ctx, req.(*RenewWindowsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _OffsetStore_CompleteWindows_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(CompleteWindowsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(OffsetStoreServer).CompleteWindows(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: OffsetStore_CompleteWindows_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(OffsetStoreServer).CompleteWindows(ctx, req.(*CompleteWindowsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // OffsetStore_ServiceDesc is the grpc.ServiceDesc for OffsetStore service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -1071,6 +1218,18 @@ var OffsetStore_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Prune",
 			Handler:    _OffsetStore_Prune_Handler,
+		},
+		{
+			MethodName: "ClaimWindows",
+			Handler:    _OffsetStore_ClaimWindows_Handler,
+		},
+		{
+			MethodName: "RenewWindows",
+			Handler:    _OffsetStore_RenewWindows_Handler,
+		},
+		{
+			MethodName: "CompleteWindows",
+			Handler:    _OffsetStore_CompleteWindows_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},

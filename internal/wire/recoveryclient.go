@@ -44,9 +44,7 @@ func (s recoveryClient) PlanWindows(ctx context.Context, lane string, w []sdk.Re
 }
 
 func (s recoveryClient) ClaimWindow(ctx context.Context, c sdk.WindowClaim) (*sdk.RecoveryWindow, error) {
-	r, err := s.pb.ClaimWindow(ctx, &twgpb.ClaimWindowRequest{
-		Lane: c.Lane, Holder: text(c.Holder), TtlMs: c.TTL.Milliseconds(), Id: c.ID, LeaseVersion: c.LeaseVersion,
-	})
+	r, err := s.pb.ClaimWindow(ctx, toClaim(c))
 	if err != nil {
 		return nil, fromStatus("claim a window of lane "+c.Lane, err)
 	}
@@ -66,9 +64,7 @@ func (s recoveryClient) RenewWindow(ctx context.Context, id, fence uint64, ttl t
 }
 
 func (s recoveryClient) CompleteWindow(ctx context.Context, c sdk.WindowCompletion) error {
-	_, err := s.pb.CompleteWindow(ctx, &twgpb.CompleteWindowRequest{
-		Id: c.ID, Fence: c.Fence, Done: each(c.Done, toInterval), Unrecoverable: each(c.Unrecoverable, toInterval),
-	})
+	_, err := s.pb.CompleteWindow(ctx, toCompletion(c))
 	return fromStatus("complete a window", err)
 }
 

@@ -72,9 +72,7 @@ func (s storeServer) PlanWindows(ctx context.Context, r *twgpb.PlanWindowsReques
 
 func (s storeServer) ClaimWindow(ctx context.Context, r *twgpb.ClaimWindowRequest) (*twgpb.ClaimWindowResponse, error) {
 	return answer(s, func(store sdk.RecoveryStore) (*twgpb.ClaimWindowResponse, error) {
-		got, err := store.ClaimWindow(ctx, sdk.WindowClaim{
-			Lane: r.Lane, Holder: r.Holder, TTL: time.Duration(r.TtlMs) * time.Millisecond, ID: r.Id, LeaseVersion: r.LeaseVersion,
-		})
+		got, err := store.ClaimWindow(ctx, fromClaim(r))
 		out := &twgpb.ClaimWindowResponse{}
 		if got != nil {
 			out.Window = toWindow(*got)
@@ -92,12 +90,8 @@ func (s storeServer) RenewWindow(ctx context.Context, r *twgpb.RenewWindowReques
 
 func (s storeServer) CompleteWindow(ctx context.Context, r *twgpb.CompleteWindowRequest) (*twgpb.CompleteWindowResponse, error) {
 	return answer(s, func(store sdk.RecoveryStore) (*twgpb.CompleteWindowResponse, error) {
-		c := sdk.WindowCompletion{ID: r.Id, Fence: r.Fence}
-		var err error
-		if c.Done, err = eachErr(r.Done, fromInterval); err != nil {
-			return nil, err
-		}
-		if c.Unrecoverable, err = eachErr(r.Unrecoverable, fromInterval); err != nil {
+		c, err := fromCompletion(r)
+		if err != nil {
 			return nil, err
 		}
 		return &twgpb.CompleteWindowResponse{}, store.CompleteWindow(ctx, c)

@@ -22,11 +22,17 @@ func (s sinkServer) Replay(r *twgpb.ReplayRequest, stream twgpb.Sink_ReplayServe
 	if err != nil {
 		return toStatus(err)
 	}
-	out, err := s.s.bypasses.claim(stream.Context(), r.Bypass)
+	return s.replay(stream, r.Bypass, func(f func(*sdk.Batch) error) ([]sdk.Span, error) {
+		return rp.Replay(stream.Context(), sdk.Window{Stream: from, From: r.From, Next: r.Next}, f)
+	})
+}
+
+func (s sinkServer) replay(stream twgpb.Sink_ReplayServer, bypass uint64, run func(func(*sdk.Batch) error) ([]sdk.Span, error)) error {
+	out, err := s.s.bypasses.claim(stream.Context(), bypass)
 	if err != nil {
 		return toStatus(err)
 	}
-	read, err := rp.Replay(stream.Context(), sdk.Window{Stream: from, From: r.From, Next: r.Next}, func(b *sdk.Batch) error { return sendReplayed(stream, out, b) })
+	read, err := run(func(b *sdk.Batch) error { return sendReplayed(stream, out, b) })
 	if err != nil {
 		return toStatus(err)
 	}
@@ -53,26 +59,34 @@ func sendReplayed(stream twgpb.Sink_ReplayServer, out *bypass, b *sdk.Batch) err
 type replayClient struct{ c *Client }
 
 func (c replayClient) Replay(ctx context.Context, w sdk.Window, f func(*sdk.Batch) error) ([]sdk.Span, error) {
+	return c.replay(ctx, "replay "+w.Stream.String(), f, func(ctx context.Context, bypass uint64) (replayEvents, error) {
+		return twgpb.NewSinkClient(c.c.conn).Replay(ctx, &twgpb.ReplayRequest{Stream: toStream(w.Stream), From: w.From, Next: w.Next, Bypass: bypass})
+	})
+}
+
+type replayEvents = twgpb.Sink_ReplayClient
+
+func (c replayClient) replay(ctx context.Context, op string, f func(*sdk.Batch) error, call func(context.Context, uint64) (replayEvents, error)) ([]sdk.Span, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	in, bypass := c.c.openBypass(ctx, ctx)
-	stream, err := twgpb.NewSinkClient(c.c.conn).Replay(ctx, &twgpb.ReplayRequest{Stream: toStream(w.Stream), From: w.From, Next: w.Next, Bypass: bypass})
+	stream, err := call(ctx, bypass)
 	if err != nil {
-		return nil, fromStatus("replay "+w.Stream.String(), err)
+		return nil, fromStatus(op, err)
 	}
-	return receiveReplay(ctx, stream, in, w, f)
+	return receiveReplay(ctx, stream, in, op, f)
 }
 
-func receiveReplay(ctx context.Context, stream twgpb.Sink_ReplayClient, in *bypass, w sdk.Window, f func(*sdk.Batch) error) ([]sdk.Span, error) {
+func receiveReplay(ctx context.Context, stream replayEvents, in *bypass, op string, f func(*sdk.Batch) error) ([]sdk.Span, error) {
 	for {
 		m, err := stream.Recv()
 		if err != nil {
-			return nil, fromStatus("replay "+w.Stream.String(), err)
+			return nil, fromStatus(op, err)
 		}
 		switch e := m.Msg.(type) {
 		case *twgpb.ReplayEvent_Batch:
 			if err := in.fill(&e.Batch.Frame, e.Batch.Bypassed); err != nil {
-				return nil, cmp.Or(fromStatus("replay "+w.Stream.String(), status.FromContextError(ctx.Err()).Err()), err)
+				return nil, cmp.Or(fromStatus(op, status.FromContextError(ctx.Err()).Err()), err)
 			}
 			if err := replayed(e.Batch, f); err != nil {
 				return nil, err

@@ -39,6 +39,26 @@ func fromWindow(w *twgpb.RecoveryWindow) (out sdk.RecoveryWindow, err error) {
 	return out, checkInterval(coverage.Interval{From: w.From, Next: w.Next})
 }
 
+func toClaim(c sdk.WindowClaim) *twgpb.ClaimWindowRequest {
+	return &twgpb.ClaimWindowRequest{Lane: c.Lane, Holder: text(c.Holder), TtlMs: c.TTL.Milliseconds(), Id: c.ID, LeaseVersion: c.LeaseVersion}
+}
+
+func fromClaim(c *twgpb.ClaimWindowRequest) sdk.WindowClaim {
+	return sdk.WindowClaim{Lane: c.GetLane(), Holder: c.GetHolder(), TTL: time.Duration(c.GetTtlMs()) * time.Millisecond, ID: c.GetId(), LeaseVersion: c.GetLeaseVersion()}
+}
+
+func toCompletion(c sdk.WindowCompletion) *twgpb.CompleteWindowRequest {
+	return &twgpb.CompleteWindowRequest{Id: c.ID, Fence: c.Fence, Done: each(c.Done, toInterval), Unrecoverable: each(c.Unrecoverable, toInterval)}
+}
+
+func fromCompletion(c *twgpb.CompleteWindowRequest) (out sdk.WindowCompletion, err error) {
+	out.ID, out.Fence = c.GetId(), c.GetFence()
+	if out.Done, err = eachErr(c.GetDone(), fromInterval); err == nil {
+		out.Unrecoverable, err = eachErr(c.GetUnrecoverable(), fromInterval)
+	}
+	return out, err
+}
+
 func toFloors(f sdk.Floors) *twgpb.StreamFloors {
 	return &twgpb.StreamFloors{Stream: toStream(f.Stream), LiveFloor: f.Live, RawFloor: f.Raw}
 }

@@ -25,6 +25,10 @@ func (tx *Tx) ClaimWindow(c sdk.WindowClaim) (*sdk.RecoveryWindow, error) {
 // choose prefers the window with the fewest claims, so that one which fails each
 // time does not keep the others waiting, and then the oldest.
 func (tx *Tx) choose(c sdk.WindowClaim) (best Window, found bool) {
+	if c.ID != 0 {
+		w, ok := tx.window(c.ID)
+		return w, ok && w.Lane == c.Lane && tx.free(w, c)
+	}
 	tx.eachWindow(c.Lane, func(w Window) {
 		if tx.free(w, c) && (!found || w.Fence < best.Fence || w.Fence == best.Fence && w.ID < best.ID) {
 			best, found = w, true
@@ -40,7 +44,7 @@ func (tx *Tx) free(w Window, c sdk.WindowClaim) bool {
 	case w.State == sdk.WindowUnrecoverable:
 		return false
 	case c.ID != 0:
-		return w.ID == c.ID && w.LeaseVersion == c.LeaseVersion
+		return w.LeaseVersion == c.LeaseVersion
 	}
 	return w.State == sdk.WindowOpen || tx.withLease(w).Lease == 0
 }

@@ -59,7 +59,7 @@ func (s *fakeSink) Configure(set sdk.Settings) (sdk.Capabilities, sdk.Diagnostic
 	if s.wrong("soft") {
 		return sdk.Capabilities{DurableFlush: true, Durable: s.wrong("boasts"), Idempotent: true, Shapes: []sdk.Shape{sdk.ShapeRaw}}, diags
 	}
-	return sdk.Capabilities{Durable: true, Replayable: true, OffsetStore: true, OwnCoverage: true, Fencing: true, Idempotent: true, AppendOnly: s.wrong("both"),
+	return sdk.Capabilities{Durable: true, Replayable: true, Bulk: true, OffsetStore: true, OwnCoverage: true, Fencing: true, Idempotent: true, AppendOnly: s.wrong("both"),
 		Shapes: []sdk.Shape{sdk.ShapeRaw}, HoldsUntilClose: !s.wrong("denies")}, diags
 }
 

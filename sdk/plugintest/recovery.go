@@ -26,6 +26,10 @@ var recoveryCases = []testCase[*sinkRig]{
 	{"complete", "A completion takes what is done off the window, the rest is open again; under a fence that is not the window's, or twice, it is fenced and changes nothing.", recoveryStore, sinkComplete},
 	{"unrecoverable", "What cannot be recovered stays, is not claimed and not planned again, until the lane's coverage has all of it.", recoveryStore, sinkUnrecoverable},
 	{"prune", "Prune deletes from the beginning, never above raw's first hole, and turns what was held into a void; the first hole stays, and what comes again does not come back. A dry run changes nothing.", recoveryStore, sinkPrune},
+	{"bulk-claim", "ClaimWindows leases the windows that are named, if they are of the lane and have not changed; that survives kill -9.", bulk, sinkBulkClaim},
+	{"bulk-renew", "RenewWindows renews each lease that is named, and is fenced if one of them is.", bulk, sinkBulkRenew},
+	{"bulk-complete", "CompleteWindows passes over what is fenced and completes the rest, by the rules for one window; that survives kill -9.", bulk, sinkBulkComplete},
+	{"bulk-replay", "ReplayWindows gives each window what Replay gives.", bulk, sinkBulkReplay},
 }
 
 func replayable(c sdk.Capabilities) bool    { return c.Replayable }

@@ -38,18 +38,8 @@ func (r *sinkRig) replay(s sdk.Stream, from, next int64) (out replayed) {
 	defer cancel()
 	var spans []sdk.Span
 	read, err := r.sink.(sdk.Replayer).Replay(ctx, sdk.Window{Stream: s, From: from, Next: next}, func(b *sdk.Batch) error {
-		if err := checkReplayed(b, s); err != nil {
-			return err
-		}
-		c := b.Frame.Clone()
-		for i := range c.NumRecords() {
-			var rec frame.Record
-			c.Record(i, &rec)
-			out.recs = append(out.recs, rec)
-		}
-		out.ids = append(out.ids, b.IDs...)
 		spans = append(spans, b.Spans...)
-		return nil
+		return out.add(b, s)
 	})
 	must(err, "replay")
 	out.read = joined(read)
@@ -57,6 +47,21 @@ func (r *sinkRig) replay(s sdk.Stream, from, next int64) (out replayed) {
 		failf("the batches' spans are %s and what is said to be read is %s", got, out.read)
 	}
 	return out
+}
+
+// add checks a batch of stream s, and copies its rows.
+func (r *replayed) add(b *sdk.Batch, s sdk.Stream) error {
+	if err := checkReplayed(b, s); err != nil {
+		return err
+	}
+	c := b.Frame.Clone()
+	for i := range c.NumRecords() {
+		var rec frame.Record
+		c.Record(i, &rec)
+		r.recs = append(r.recs, rec)
+	}
+	r.ids = append(r.ids, b.IDs...)
+	return nil
 }
 
 func checkReplayed(b *sdk.Batch, s sdk.Stream) error {
