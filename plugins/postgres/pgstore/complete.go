@@ -2,7 +2,6 @@ package pgstore
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/jackc/pgx/v5"
@@ -15,60 +14,91 @@ import (
 // CompleteWindow ends a lease: what was done leaves the window, what cannot be
 // recovered becomes windows of that state, and the rest is open again.
 func (st *Store) CompleteWindow(ctx context.Context, conn *pgx.Conn, c sdk.WindowCompletion) error {
+	n, err := st.CompleteWindows(ctx, conn, []sdk.WindowCompletion{c})
+	if err == nil && n == 0 {
+		return fmt.Errorf("complete window %d: %w", c.ID, errLease(c.ID, c.Fence))
+	}
+	return err
+}
+
+// CompleteWindows ends the leases that are not fenced, and counts them.
+func (st *Store) CompleteWindows(ctx context.Context, conn *pgx.Conn, cs []sdk.WindowCompletion) (n int, _ error) {
 	err := inTx(ctx, conn, func(tx pgx.Tx) error {
-		w, err := st.leased(ctx, tx, c)
+		lanes, err := st.leased(ctx, tx, cs)
 		if err != nil {
 			return err
 		}
-		open, lost, err := st.remains(ctx, tx, w, c)
-		if err != nil {
-			return err
+		b := keyedBatch()
+		for lane, ends := range lanes {
+			if err := st.queueEnds(ctx, tx, b, lane, ends); err != nil {
+				return err
+			}
+			n += len(ends)
 		}
-		if err := st.replace(ctx, tx, w, open, lost); err != nil {
-			return err
+		if err = tx.SendBatch(ctx, b).Close(); err == nil && n > 0 {
+			faultpoint.Hit("complete")
 		}
-		faultpoint.Hit("complete")
-		return nil
+		return err
 	})
 	if err != nil {
-		return fmt.Errorf("complete window %d: %w", c.ID, err)
+		return 0, fmt.Errorf("complete a window: %w", err)
 	}
-	faultpoint.Hit("complete") // a second time: it is, and nobody was told
+	if n > 0 {
+		faultpoint.Hit("complete") // a second time: it is, and nobody was told
+	}
+	return n, nil
+}
+
+// ending is a leased window with its completion.
+type ending struct {
+	window
+	completion sdk.WindowCompletion
+}
+
+// leased locks the windows of the completions whose fence is the current one, and
+// returns them by lane.
+func (st *Store) leased(ctx context.Context, tx pgx.Tx, cs []sdk.WindowCompletion) (map[string][]ending, error) {
+	b, lanes := keyedBatch(), map[string][]ending{}
+	query := "select " + windowColumns + " from " + st.t.windows + " w join " + st.t.streams + " s on s.id = w.stream where " + claimed + " for update of w"
+	for _, c := range cs {
+		b.Queue(query, int64(c.ID), st.target, int64(c.Fence)).Query(func(rows pgx.Rows) error {
+			found, err := pgx.CollectRows(rows, scanWindow)
+			for _, w := range found {
+				lanes[w.Lane] = append(lanes[w.Lane], ending{w, c})
+			}
+			return err
+		})
+	}
+	return lanes, tx.SendBatch(ctx, b).Close()
+}
+
+// queueEnds asks the ledger what each completion leaves of its window.
+func (st *Store) queueEnds(ctx context.Context, q querier, b *pgx.Batch, lane string, ends []ending) error {
+	var streams []sdk.Stream
+	for _, e := range ends {
+		streams = append(streams, e.Stream)
+	}
+	raw, err := st.accounts(ctx, q, sdk.LaneRaw, streams)
+	if err != nil {
+		return err
+	}
+	accounts, err := st.accounts(ctx, q, lane, streams)
+	if err != nil {
+		return err
+	}
+	for _, e := range ends {
+		open, lost, err := accounts[e.Stream].Remains(e.Window, e.completion, &raw[e.Stream].Set)
+		if err != nil {
+			return err
+		}
+		st.queueRemains(b, e.window, open, lost)
+	}
 	return nil
 }
 
-// leased locks the window of a completion whose fence is the current one.
-func (st *Store) leased(ctx context.Context, tx pgx.Tx, c sdk.WindowCompletion) (window, error) {
-	rows, err := tx.Query(ctx, "select "+windowColumns+st.t.expand(" from {windows} w join {streams} s on s.id = w.stream where w.id = $1 and w.target = $2 and "+fenced+" and w.state = 'claimed' for update of w"),
-		int64(c.ID), st.target, int64(c.Fence))
-	if err != nil {
-		return window{}, err
-	}
-	w, err := pgx.CollectExactlyOneRow(rows, scanWindow)
-	if errors.Is(err, pgx.ErrNoRows) {
-		return window{}, errLease(c.ID, c.Fence)
-	}
-	return w, err
-}
-
-// remains asks the ledger what a completion leaves of its window.
-func (st *Store) remains(ctx context.Context, q querier, w window, c sdk.WindowCompletion) (open, lost []coverage.Interval, err error) {
-	streams := []sdk.Stream{w.Stream}
-	raw, err := st.accounts(ctx, q, sdk.LaneRaw, streams)
-	if err != nil {
-		return nil, nil, err
-	}
-	lane, err := st.accounts(ctx, q, w.Lane, streams)
-	if err != nil {
-		return nil, nil, err
-	}
-	return lane[w.Stream].Remains(w.Window, c, &raw[w.Stream].Set)
-}
-
-// replace puts what remains of a window in its place. The first part that is
+// queueRemains puts what remains of a window in its place. The first part that is
 // open keeps the id and the count of claims.
-func (st *Store) replace(ctx context.Context, tx pgx.Tx, w window, open, lost []coverage.Interval) error {
-	b := &pgx.Batch{}
+func (st *Store) queueRemains(b *pgx.Batch, w window, open, lost []coverage.Interval) {
 	if len(open) == 0 {
 		b.Queue("delete from "+st.t.windows+" where id = $1", int64(w.ID))
 	} else {
@@ -86,5 +116,4 @@ func (st *Store) replace(ctx context.Context, tx pgx.Tx, w window, open, lost []
 	for _, i := range lost {
 		insert(i, sdk.WindowUnrecoverable)
 	}
-	return tx.SendBatch(ctx, b).Close()
 }

@@ -135,11 +135,18 @@ func (st *Store) lane(ctx context.Context, q querier, lane string, streams []sdk
 	return out, nil
 }
 
-// HeldWithin returns the parts of a window that raw holds.
-func (st *Store) HeldWithin(ctx context.Context, q querier, w sdk.Window) ([]coverage.Interval, error) {
-	got, err := st.lane(ctx, q, sdk.LaneRaw, []sdk.Stream{w.Stream})
-	if err != nil || got[w.Stream] == nil {
-		return nil, err
+// HeldWithin returns the parts of each window that raw holds.
+func (st *Store) HeldWithin(ctx context.Context, q querier, ws []sdk.Window) ([][]coverage.Interval, error) {
+	streams := make([]sdk.Stream, len(ws))
+	for i, w := range ws {
+		streams[i] = w.Stream
 	}
-	return got[w.Stream].Set.HeldWithin(coverage.Interval{From: w.From, Next: w.Next}), nil
+	got, err := st.lane(ctx, q, sdk.LaneRaw, streams)
+	held := make([][]coverage.Interval, len(ws))
+	for i, w := range ws {
+		if c := got[w.Stream]; c != nil {
+			held[i] = c.Set.HeldWithin(coverage.Interval{From: w.From, Next: w.Next})
+		}
+	}
+	return held, err
 }

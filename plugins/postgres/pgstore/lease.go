@@ -18,62 +18,71 @@ import (
 // just taking. So one that comes to nothing each time keeps none from work. One that the
 // caller has watched expire is taken even if the server's clock, which may have
 // been set back, says otherwise: the fence keeps that right.
+//
+// Comparing arrays keeps the planner from searching the whole lane for an id.
 const (
-	free    = "(w.state = 'open' or w.state = 'claimed' and w.lease_until <= now())"
-	watched = "w.state in ('open', 'claimed') and w.id = $5 and w.lease_version = $6"
+	free    = "w.target = $1 and w.lane = $2 and (w.state = 'open' or w.state = 'claimed' and w.lease_until <= now()) order by w.fence, w.id limit 1"
+	watched = "w.id = $5 and array[w.target, w.lane] = array[$1, $2] and w.state in ('open', 'claimed') and w.lease_version = $6"
+	// claimed is a window by its id, target and current fence.
+	claimed = "w.id = $1 and array[w.target] = array[$2] and " + fenced + " and w.state = 'claimed'"
 )
 
-// ClaimWindow leases a window; nil: none is free.
-func (st *Store) ClaimWindow(ctx context.Context, conn *pgx.Conn, c sdk.WindowClaim) (*sdk.RecoveryWindow, error) {
-	which, args := free, []any{st.target, c.Lane, strings.ToValidUTF8(c.Holder, "?"), c.TTL.Microseconds()}
-	if c.ID != 0 {
-		which, args = watched, append(args, int64(c.ID), int64(c.LeaseVersion))
-	}
-	var out *sdk.RecoveryWindow
-	err := inTx(ctx, conn, func(tx pgx.Tx) error {
+// ClaimWindows leases a window for each claim that finds a free one.
+func (st *Store) ClaimWindows(ctx context.Context, conn *pgx.Conn, claims []sdk.WindowClaim) (out []sdk.RecoveryWindow, _ error) {
+	b := keyedBatch()
+	for _, c := range claims {
 		if c.TTL <= 0 {
-			return sdk.Errorf(sdk.KindRejected, "", "a lease of %v", c.TTL)
+			return nil, sdk.Errorf(sdk.KindRejected, "claim a window of lane "+c.Lane, "a lease of %v", c.TTL)
 		}
-		rows, err := tx.Query(ctx, st.t.expand(`with free as materialized (select w.id from {windows} w where w.target = $1 and w.lane = $2 and `+which+` order by w.fence, w.id limit 1 for update skip locked),
-			w as (update {windows} u set state = 'claimed', holder = $3, fence = u.fence + 1, lease_version = u.lease_version + 1, lease_until = now() + $4::bigint * interval '1 microsecond'
-				from free where u.id = free.id returning u.*)
-			select `+windowColumns+` from w join {streams} s on s.id = w.stream`), args...)
-		if err != nil {
-			return err
+		st.queueClaim(b, c, &out)
+	}
+	err := inTx(ctx, conn, func(tx pgx.Tx) error {
+		err := tx.SendBatch(ctx, b).Close()
+		if len(out) > 0 {
+			faultpoint.Hit("claim")
 		}
-		w, err := pgx.CollectExactlyOneRow(rows, scanWindow)
-		switch {
-		case errors.Is(err, pgx.ErrNoRows):
-			return nil
-		case err != nil:
-			return err
-		}
-		out = &w.RecoveryWindow
-		faultpoint.Hit("claim")
-		return nil
+		return err
 	})
 	if err != nil {
-		return nil, fmt.Errorf("claim a window of lane %s: %w", c.Lane, err)
+		return nil, fmt.Errorf("claim a window of lane %s: %w", claims[0].Lane, err)
 	}
-	if out != nil {
+	if len(out) > 0 {
 		faultpoint.Hit("claim") // a second time: nobody knows of the lease
 	}
 	return out, nil
 }
 
-// RenewWindow gives a lease its full time again. One that has expired is
-// renewed, too, as long as nobody else has claimed the window.
-func (st *Store) RenewWindow(ctx context.Context, conn *pgx.Conn, id, fence uint64, ttl time.Duration) (version uint64, err error) {
-	var v int64
-	err = conn.QueryRow(ctx, "update "+st.t.windows+" set lease_version = lease_version + 1, lease_until = now() + $4::bigint * interval '1 microsecond' where id = $1 and target = $2 and "+fenced+" and state = 'claimed' returning lease_version",
-		int64(id), st.target, int64(fence), ttl.Microseconds()).Scan(&v)
-	if errors.Is(err, pgx.ErrNoRows) {
-		err = errLease(id, fence)
+func (st *Store) queueClaim(b *pgx.Batch, c sdk.WindowClaim, out *[]sdk.RecoveryWindow) {
+	which, args := free, []any{st.target, c.Lane, strings.ToValidUTF8(c.Holder, "?"), c.TTL.Microseconds()}
+	if c.ID != 0 {
+		which, args = watched, append(args, int64(c.ID), int64(c.LeaseVersion))
 	}
-	if err != nil {
-		return 0, fmt.Errorf("renew the lease of window %d: %w", id, err)
+	b.Queue(`with free as materialized (select w.id from `+st.t.windows+` w where `+which+` for update skip locked),
+		w as (update `+st.t.windows+` u set state = 'claimed', holder = $3, fence = u.fence + 1, lease_version = u.lease_version + 1, lease_until = now() + $4::bigint * interval '1 microsecond'
+			where u.id = (select id from free) returning u.*)
+		select `+windowColumns+` from w join `+st.t.streams+` s on s.id = w.stream`, args...).Query(func(rows pgx.Rows) (err error) {
+		*out, err = pgx.AppendRows(*out, rows, scanRecoveryWindow)
+		return err
+	})
+}
+
+// RenewWindows gives leases their full time again, and returns the new version of the last.
+// One that has expired is renewed, too, as long as nobody else has claimed the window.
+func (st *Store) RenewWindows(ctx context.Context, conn *pgx.Conn, leases []sdk.WindowLease, ttl time.Duration) (version uint64, _ error) {
+	b := keyedBatch()
+	for _, l := range leases {
+		b.Queue("update "+st.t.windows+" w set lease_version = lease_version + 1, lease_until = now() + $4::bigint * interval '1 microsecond' where "+claimed+" returning lease_version",
+			int64(l.ID), st.target, int64(l.Fence), ttl.Microseconds()).QueryRow(func(row pgx.Row) error {
+			if err := row.Scan(&version); !errors.Is(err, pgx.ErrNoRows) {
+				return err
+			}
+			return errLease(l.ID, l.Fence)
+		})
 	}
-	return uint64(v), nil
+	if err := conn.SendBatch(ctx, b).Close(); err != nil {
+		return 0, fmt.Errorf("renew the lease of a window: %w", err)
+	}
+	return version, nil
 }
 
 func errLease(id, fence uint64) error {

@@ -9,6 +9,8 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
+var _ sdk.BulkStore = (*Sink)(nil)
+
 // Streams implements sdk.RecoveryStore.
 func (s *Sink) Streams(ctx context.Context) (out []sdk.Stream, err error) {
 	err = s.call(ctx, &s.lanes, func(o *opened) (err error) {
@@ -46,9 +48,21 @@ func (s *Sink) Windows(ctx context.Context, lane string) (out []sdk.RecoveryWind
 }
 
 // ClaimWindow implements sdk.RecoveryStore.
-func (s *Sink) ClaimWindow(ctx context.Context, c sdk.WindowClaim) (out *sdk.RecoveryWindow, err error) {
+func (s *Sink) ClaimWindow(ctx context.Context, c sdk.WindowClaim) (*sdk.RecoveryWindow, error) {
+	got, err := s.ClaimWindows(ctx, []sdk.WindowClaim{c})
+	if len(got) == 0 {
+		return nil, err
+	}
+	return &got[0], err
+}
+
+// ClaimWindows implements sdk.BulkStore.
+func (s *Sink) ClaimWindows(ctx context.Context, claims []sdk.WindowClaim) (out []sdk.RecoveryWindow, err error) {
+	if len(claims) == 0 {
+		return nil, nil
+	}
 	err = s.call(ctx, &s.lanes, func(o *opened) (err error) {
-		out, err = o.store.ClaimWindow(ctx, o.conn, c)
+		out, err = o.store.ClaimWindows(ctx, o.conn, claims)
 		return err
 	})
 	return out, err
@@ -57,10 +71,26 @@ func (s *Sink) ClaimWindow(ctx context.Context, c sdk.WindowClaim) (out *sdk.Rec
 // RenewWindow implements sdk.RecoveryStore.
 func (s *Sink) RenewWindow(ctx context.Context, id, fence uint64, ttl time.Duration) (version uint64, err error) {
 	err = s.call(ctx, &s.lanes, func(o *opened) (err error) {
-		version, err = o.store.RenewWindow(ctx, o.conn, id, fence, ttl)
+		version, err = o.store.RenewWindows(ctx, o.conn, []sdk.WindowLease{{ID: id, Fence: fence}}, ttl)
 		return err
 	})
 	return version, err
+}
+
+// RenewWindows implements sdk.BulkStore.
+func (s *Sink) RenewWindows(ctx context.Context, leases []sdk.WindowLease, ttl time.Duration) error {
+	return s.call(ctx, &s.lanes, func(o *opened) error {
+		_, err := o.store.RenewWindows(ctx, o.conn, leases, ttl)
+		return err
+	})
+}
+
+// CompleteWindows implements sdk.BulkStore.
+func (s *Sink) CompleteWindows(ctx context.Context, completions []sdk.WindowCompletion) error {
+	return s.call(ctx, &s.lanes, func(o *opened) error {
+		_, err := o.store.CompleteWindows(ctx, o.conn, completions)
+		return err
+	})
 }
 
 // CompleteWindow implements sdk.RecoveryStore.

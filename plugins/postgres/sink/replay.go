@@ -13,6 +13,7 @@ import (
 	"github.com/twg-io/twg/plugins/postgres/rawread"
 	"github.com/twg-io/twg/plugins/postgres/rawtable"
 	"github.com/twg-io/twg/sdk"
+	"github.com/twg-io/twg/sdk/coverage"
 	"github.com/twg-io/twg/sdk/sinkkit"
 )
 
@@ -40,8 +41,13 @@ func (s *spare) give(o *opened) {
 	pgdial.Discard(o.conn)
 }
 
-// Replay implements sdk.Replayer. Each call has a connection of its own.
+// Replay implements sdk.Replayer.
 func (s *Sink) Replay(ctx context.Context, w sdk.Window, f func(*sdk.Batch) error) ([]sdk.Span, error) {
+	return s.ReplayWindows(ctx, []sdk.Window{w}, f)
+}
+
+// ReplayWindows implements sdk.BulkStore. Each call has a connection of its own.
+func (s *Sink) ReplayWindows(ctx context.Context, ws []sdk.Window, f func(*sdk.Batch) error) ([]sdk.Span, error) {
 	cfg, err := s.config()
 	if err != nil {
 		return nil, err
@@ -55,11 +61,11 @@ func (s *Sink) Replay(ctx context.Context, w sdk.Window, f func(*sdk.Batch) erro
 		}
 	}
 	unwatch := cfg.dial.Watch(ctx, o.conn)
-	read, err := o.replay(ctx, s.stall, w, f)
+	read, err := o.replay(ctx, s.stall, ws, f)
 	unwatch()
 	if err != nil {
 		pgdial.Discard(o.conn)
-		return nil, fmt.Errorf("replay [%d,%d) of %s: %w", w.From, w.Next, w.Stream, err)
+		return nil, fmt.Errorf("replay %s: %w", sdk.DescribeWindows(ws), err)
 	}
 	s.spare.give(o)
 	return read, nil
@@ -67,32 +73,38 @@ func (s *Sink) Replay(ctx context.Context, w sdk.Window, f func(*sdk.Batch) erro
 
 // replay reads coverage and rows in one snapshot: what is read is what was held
 // at that moment, also while rows are written and pruned.
-func (o *opened) replay(ctx context.Context, stall time.Duration, w sdk.Window, f func(*sdk.Batch) error) ([]sdk.Span, error) {
+func (o *opened) replay(ctx context.Context, stall time.Duration, ws []sdk.Window, f func(*sdk.Batch) error) (read []sdk.Span, _ error) {
 	if err := o.table.CheckAllRows(ctx, o.conn, rawtable.Select); err != nil {
 		return nil, err
 	}
-	framer := sinkkit.NewFramer(w.Stream, sdk.DefaultLimits, func(b *sdk.Batch) error {
+	snapshot := pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly}
+	err := pgx.BeginTxFunc(ctx, o.conn, snapshot, func(tx pgx.Tx) error {
+		held, err := o.store.HeldWithin(ctx, tx, ws)
+		if err == nil {
+			_, err = tx.Exec(ctx, rawread.ByKey+limitStall(stall), pgx.QueryExecModeSimpleProtocol)
+		}
+		for i := 0; i < len(ws) && err == nil; i++ {
+			var spans []sdk.Span
+			spans, err = o.read(ctx, ws[i].Stream, held[i], f)
+			read = append(read, spans...)
+		}
+		return err
+	})
+	return read, err
+}
+
+func (o *opened) read(ctx context.Context, s sdk.Stream, held []coverage.Interval, f func(*sdk.Batch) error) ([]sdk.Span, error) {
+	framer := sinkkit.NewFramer(s, sdk.DefaultLimits, func(b *sdk.Batch) error {
 		faultpoint.Hit("replay")
 		return f(b)
 	})
-	snapshot := pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly}
-	err := pgx.BeginTxFunc(ctx, o.conn, snapshot, func(tx pgx.Tx) error {
-		held, err := o.store.HeldWithin(ctx, tx, w)
-		if err != nil {
-			return err
+	r := rawread.New(o.conn.PgConn(), o.table.SQL(), s, framer)
+	for _, h := range held {
+		if err := r.Read(ctx, h); err != nil {
+			return nil, err
 		}
-		if _, err := tx.Exec(ctx, rawread.ByKey+limitStall(stall), pgx.QueryExecModeSimpleProtocol); err != nil {
-			return err
-		}
-		r := rawread.New(o.conn.PgConn(), o.table.SQL(), w.Stream, framer)
-		for _, h := range held {
-			if err := r.Read(ctx, h); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
-	return framer.Given(), err
+	}
+	return framer.Given(), nil
 }
 
 // limitStall lets the server end a replay whose reader takes nothing: its

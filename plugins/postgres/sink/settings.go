@@ -37,6 +37,7 @@ func (s Settings) capabilities(dial *pgdial.Dialer, name pgx.Identifier) sdk.Cap
 	return sdk.Capabilities{
 		Durable:     true,
 		Replayable:  true,
+		Bulk:        true,
 		OffsetStore: true,
 		OwnCoverage: true,
 		Fencing:     true,

@@ -19,8 +19,8 @@ import (
 	"github.com/twg-io/twg/sdk/sinkkit"
 )
 
-// Sink implements sdk.Sink, sdk.RecoveryStore, sdk.Inventory, sdk.Replayer and
-// sdk.RefusedLister.
+// Sink implements sdk.Sink, sdk.RecoveryStore, sdk.Inventory, sdk.Replayer,
+// sdk.BulkStore and sdk.RefusedLister.
 type Sink struct {
 	raw, lanes line          // for calls of the store
 	spare      spare         // for reading rows back

@@ -36,6 +36,7 @@ func (c *config) capabilities() sdk.Capabilities {
 	if c.typed == nil {
 		return caps
 	}
+	caps.Bulk = false
 	caps.Shapes, caps.Replayable, caps.KeepsRefused, caps.Upserts = []sdk.Shape{sdk.ShapeTable}, false, true, c.typed.Upsert
 	caps.Memory, caps.ReadsTables = c.set.typedMemory(), true
 	for _, table := range c.typed.Tables() {
