@@ -39,7 +39,7 @@ func (f *Framer) Begin(from int64) error {
 
 // Add copies a record with its 16-byte id. One larger than a frame travels alone.
 func (f *Framer) Add(rec *frame.Record, id []byte) error {
-	if n := f.build.NumRecords(); n > 0 && (n >= f.limits.FrameRecords || f.build.Size()+sizeOf(rec) > f.limits.FrameBytes) {
+	if n := f.build.NumRecords(); n > 0 && (n >= f.limits.FrameRecords || f.build.Size()+SizeOf(rec) > f.limits.FrameBytes) {
 		if err := f.Flush(); err != nil {
 			return err
 		}
@@ -49,8 +49,8 @@ func (f *Framer) Add(rec *frame.Record, id []byte) error {
 	return nil
 }
 
-// sizeOf is about what a record adds to a frame.
-func sizeOf(r *frame.Record) int {
+// SizeOf is about what a record adds to a frame.
+func SizeOf(r *frame.Record) int {
 	n := len(r.Key) + len(r.Value) + 32
 	for _, h := range r.Headers {
 		n += len(h.Name) + len(h.Value) + 16
@@ -73,6 +73,16 @@ func (f *Framer) Flush() error {
 	f.note(span)
 	f.build.Reset()
 	f.index, f.ids, f.from = f.build.Stream(f.stream), f.ids[:0], f.next
+	return nil
+}
+
+// Release is Flush, and frees the memory that was kept for the next batch.
+func (f *Framer) Release() error {
+	if err := f.Flush(); err != nil {
+		return err
+	}
+	f.build, f.ids, f.buf = frame.Builder{}, nil, nil
+	f.index = f.build.Stream(f.stream)
 	return nil
 }
 

@@ -19,16 +19,18 @@ const sideDir = "_twg"
 // Folder is the files of a raw directory.
 func (l *Log) Folder() parts.Folder { return l.files.Folder }
 
-// Pieces returns what of an interval is held in files, ascending, and makes it
+// Pieces returns what of each window is held in files, ascending, and makes it
 // durable. What is held without a file that is there (somebody removed it) is
 // left out.
-func (l *Log) Pieces(ctx context.Context, s sdk.Stream, in coverage.Interval) ([]parts.Piece, error) {
-	var out []parts.Piece
+func (l *Log) Pieces(ctx context.Context, ws []sdk.Window) ([][]parts.Piece, error) {
+	out := make([][]parts.Piece, len(ws))
 	err := l.log.Current(ctx, func() error {
 		if err := l.findFiles(ctx); err != nil {
 			return err
 		}
-		out = l.files.Within(s, l.st.peek(s).Set.HeldWithin(in)...)
+		for i, w := range ws {
+			out[i] = l.files.Within(w.Stream, l.st.peek(w.Stream).Set.HeldWithin(coverage.Interval{From: w.From, Next: w.Next})...)
+		}
 		return nil
 	})
 	return out, linklog.OpError("look for files in "+l.Path(), err)

@@ -200,7 +200,7 @@ func TestCompletion(t *testing.T) {
 			record(t, s, sdk.CoverageRecord{Stream: streamA, Held: c.cover})
 			var raw coverage.Set
 			raw.AddHeld(c.raw)
-			err := s.CompleteWindow(context.Background(), sdk.WindowCompletion{ID: w.ID, Fence: w.Fence, Done: c.done, Unrecoverable: c.lost}, &raw)
+			err := s.CompleteWindow(context.Background(), sdk.WindowCompletion{ID: w.ID, Fence: w.Fence, Done: c.done, Unrecoverable: c.lost}, func(sdk.Stream) *coverage.Set { return &raw })
 			if refused := sdk.KindOf(err) == sdk.KindRejected; refused != (c.want == "") || err != nil && !refused {
 				t.Fatal(err)
 			}

@@ -270,7 +270,7 @@ func (w *world) complete(t *rapid.T, p *proc) error {
 		c.Unrecoverable = []coverage.Interval{drawSpan(t)}
 	}
 	delete(w.planned, x.ID)
-	err := p.CompleteWindow(context.Background(), c, coverageOf(0, modelPositions+4))
+	err := p.CompleteWindow(context.Background(), c, func(sdk.Stream) *coverage.Set { return coverageOf(0, modelPositions+4) })
 	if err == nil {
 		l := lease{x.ID, x.Fence}
 		if w.ended[l] {

@@ -42,13 +42,24 @@ func (s *Store) Windows(ctx context.Context, lane string) ([]sdk.RecoveryWindow,
 // ClaimWindow implements sdk.RecoveryStore. There is no clock here: a window
 // that somebody has is given only to who names the version of its lease.
 func (s *Store) ClaimWindow(ctx context.Context, c sdk.WindowClaim) (*sdk.RecoveryWindow, error) {
-	op := "claim window of lane " + c.Lane
-	if err := s.beRecoveryHost(ctx, op, c.Holder); err != nil {
+	got, err := s.ClaimWindows(ctx, []sdk.WindowClaim{c})
+	if len(got) == 0 {
 		return nil, err
 	}
-	var out *sdk.RecoveryWindow
+	return &got[0], nil
+}
+
+// ClaimWindows implements sdk.BulkStore: one commit, however many.
+func (s *Store) ClaimWindows(ctx context.Context, claims []sdk.WindowClaim) (out []sdk.RecoveryWindow, _ error) {
+	if len(claims) == 0 {
+		return nil, nil
+	}
+	op := "claim window of lane " + claims[0].Lane
+	if err := s.beRecoveryHost(ctx, op, claims[0].Holder); err != nil {
+		return nil, err
+	}
 	err := s.change(ctx, op, func(tx *ledger.Tx) (err error) {
-		out, err = tx.ClaimWindow(c)
+		out, err = tx.ClaimWindows(claims)
 		return err
 	})
 	faultpoint.Hit("claim")
@@ -68,17 +79,38 @@ func (s *Store) RenewWindow(ctx context.Context, id, fence uint64) (version uint
 	return version, err
 }
 
-// CompleteWindow implements sdk.RecoveryStore. raw is what raw holds of the
+// CompleteWindow implements sdk.RecoveryStore. raw tells what raw holds of the
 // window's stream, read after the work was done.
-func (s *Store) CompleteWindow(ctx context.Context, c sdk.WindowCompletion, raw *coverage.Set) error {
-	err := s.change(ctx, "complete window", func(tx *ledger.Tx) error { return tx.CompleteAgainst(c, raw) })
+func (s *Store) CompleteWindow(ctx context.Context, c sdk.WindowCompletion, raw func(sdk.Stream) *coverage.Set) error {
+	err := s.change(ctx, "complete window", func(tx *ledger.Tx) error {
+		w, _ := s.st.Window(c.ID)
+		return tx.CompleteAgainst(c, raw(w.Stream))
+	})
 	faultpoint.Hit("complete")
 	return err
 }
 
-// Stream returns the stream of a window; false: there is no such window.
-func (s *Store) Stream(ctx context.Context, id uint64) (_ sdk.Stream, found bool, err error) {
-	var w ledger.Window
-	err = s.read(ctx, "look for window", func(st *state) { w, found = st.Window(id) })
-	return w.Stream, found, err
+// RenewWindows implements sdk.BulkStore.
+func (s *Store) RenewWindows(ctx context.Context, leases []sdk.WindowLease) error {
+	return s.change(ctx, "renew windows", func(tx *ledger.Tx) error { return tx.RenewWindows(leases, 0) })
+}
+
+// CompleteWindows implements sdk.BulkStore. raw is as for CompleteWindow.
+func (s *Store) CompleteWindows(ctx context.Context, cs []sdk.WindowCompletion, raw func(sdk.Stream) *coverage.Set) error {
+	err := s.change(ctx, "complete windows", func(tx *ledger.Tx) error { return tx.CompleteWindows(cs, raw) })
+	faultpoint.Hit("complete")
+	return err
+}
+
+// StreamsOf returns the streams of those windows that exist.
+func (s *Store) StreamsOf(ctx context.Context, cs []sdk.WindowCompletion) (out []sdk.Stream, err error) {
+	err = s.read(ctx, "look for window", func(st *state) {
+		out = nil
+		for _, c := range cs {
+			if w, found := st.Window(c.ID); found {
+				out = append(out, w.Stream)
+			}
+		}
+	})
+	return out, err
 }

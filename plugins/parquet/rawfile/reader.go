@@ -1,12 +1,9 @@
 package rawfile
 
 import (
-	"bytes"
-	"cmp"
 	"context"
 	"fmt"
 	"io"
-	"slices"
 
 	"github.com/parquet-go/parquet-go"
 	"github.com/parquet-go/parquet-go/format"
@@ -53,18 +50,17 @@ func checkColumns(meta *format.FileMetaData) error {
 var wantElements = []string{"", "_twg_record_id", "cluster", "topic", "incarnation", "partition", "position", "timestamp_ms",
 	"key", "value", "headers", "list", "element", "name", "value"}
 
-// ref is where a row is.
-type ref struct {
-	position int64
-	group    int
-	row      int64 // in the row group
-}
-
-// Rows calls f for each row of stream s in the interval, ascending by
-// position. The record and id are good until f returns. Memory is some pages a
+// Rows calls each for the rows of stream s in the interval, ascending by
+// position. The record and id are good until it returns. Memory is some pages a
 // column, and 32 bytes for each row that is read.
 func (f *File) Rows(ctx context.Context, s frame.Stream, in coverage.Interval, each func(r *frame.Record, id []byte) error) error {
-	refs, err := f.find(ctx, s, in)
+	return f.RowsOf(ctx, []Range{{s, in}}, func(_ int, r *frame.Record, id []byte) error { return each(r, id) })
+}
+
+// RowsOf is Rows for ranges that do not overlap, and names the range of each row by its
+// index. Streams alternate as they do in the file, so that it is read only once.
+func (f *File) RowsOf(ctx context.Context, ranges []Range, each func(in int, r *frame.Record, id []byte) error) error {
+	refs, err := f.find(ctx, ranges)
 	if err != nil {
 		return err
 	}
@@ -81,114 +77,8 @@ func (f *File) Rows(ctx context.Context, s frame.Stream, in coverage.Interval, e
 	return nil
 }
 
-// find returns the rows of s in the interval, by position.
-func (f *File) find(ctx context.Context, s frame.Stream, in coverage.Interval) ([]ref, error) {
-	var out []ref
-	for g, rg := range f.pq.RowGroups() {
-		if err := ctx.Err(); err != nil {
-			return nil, err
-		}
-		var err error
-		if out, err = findIn(out, g, rg, s, in); err != nil {
-			return nil, err
-		}
-	}
-	if !slices.IsSortedFunc(out, byPosition) {
-		slices.SortFunc(out, byPosition)
-	}
-	for i := 1; i < len(out); i++ {
-		if out[i].position == out[i-1].position {
-			return nil, fmt.Errorf("position %d of %s is there twice", out[i].position, s)
-		}
-	}
-	return out, nil
-}
-
-func byPosition(a, b ref) int { return cmp.Compare(a.position, b.position) }
-
-// match is a condition that a row's column must meet.
-type match struct {
-	test func(v parquet.Value) bool
-	cur  *cursor
-}
-
-// findIn adds the rows of one row group. What the bounds of a column already
-// say of all rows is not read.
-func findIn(out []ref, g int, rg parquet.RowGroup, s frame.Stream, in coverage.Interval) ([]ref, error) {
-	chunks := rg.ColumnChunks()
-	position := chunks[colPosition]
-	if lo, hi, ok := bounds(position); ok && (hi.Int64() < in.From || lo.Int64() >= in.Next) {
-		return out, nil
-	}
-	var tests []*match
-	defer func() {
-		for _, m := range tests {
-			m.cur.close()
-		}
-	}()
-	for _, w := range []struct {
-		col  int
-		want parquet.Value
-	}{{colCluster, parquet.ValueOf(s.Cluster)}, {colTopic, parquet.ValueOf(s.Topic)}, {colIncarnation, parquet.ValueOf(s.Incarnation)}, {colPartition, parquet.Int32Value(s.Partition)}} {
-		typ := chunks[w.col].Type()
-		lo, hi, ok := bounds(chunks[w.col])
-		if ok && (typ.Compare(w.want, lo) < 0 || typ.Compare(w.want, hi) > 0) {
-			return out, nil
-		}
-		if ok && typ.Compare(lo, hi) == 0 {
-			continue
-		}
-		test := func(v parquet.Value) bool { return bytes.Equal(v.ByteArray(), w.want.ByteArray()) }
-		if w.col == colPartition {
-			test = func(v parquet.Value) bool { return v.Int32() == w.want.Int32() }
-		}
-		tests = append(tests, &match{test: test, cur: newCursor(chunks[w.col])})
-	}
-	positions := newCursor(position)
-	defer positions.close()
-	return scan(out, g, rg.NumRows(), in, positions, tests)
-}
-
-// bounds are a column chunk's smallest and largest value, where it says. They
-// are whole: the writer never cuts them short.
-func bounds(c parquet.ColumnChunk) (lo, hi parquet.Value, ok bool) {
-	if b, has := c.(interface {
-		Bounds() (lo, hi parquet.Value, ok bool)
-	}); has {
-		return b.Bounds()
-	}
-	return lo, hi, false
-}
-
-func scan(out []ref, g int, rows int64, in coverage.Interval, positions *cursor, tests []*match) ([]ref, error) {
-	for row := range rows {
-		v, err := positions.one(row)
-		if err != nil {
-			return nil, err
-		}
-		p := v.Int64()
-		if p < in.From || p >= in.Next {
-			continue
-		}
-		ok := true
-		for _, m := range tests {
-			v, err := m.cur.one(row)
-			if err != nil {
-				return nil, err
-			}
-			if ok = m.test(v); !ok {
-				break
-			}
-		}
-		if ok {
-			out = append(out, ref{p, g, row})
-		}
-	}
-	return out, nil
-}
-
 // read reads rows of one row group, ascending.
-func (f *File) read(refs []ref, each func(r *frame.Record, id []byte) error) error {
+func (f *File) read(refs []ref, each func(in int, r *frame.Record, id []byte) error) error {
 	chunks := f.pq.RowGroups()[refs[0].group].ColumnChunks()
 	rd := rowReader{}
 	for i, col := range []int{colID, colTimestamp, colKey, colValue, colHeaderName, colHeaderValue} {
@@ -200,7 +90,7 @@ func (f *File) read(refs []ref, each func(r *frame.Record, id []byte) error) err
 			return err
 		}
 		rd.rec.Position = r.position
-		if err := each(&rd.rec, rd.id); err != nil {
+		if err := each(r.in, &rd.rec, rd.id); err != nil {
 			return err
 		}
 	}

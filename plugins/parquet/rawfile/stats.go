@@ -37,7 +37,7 @@ func (f *File) Stats() (map[frame.Stream]Stats, error) {
 	return out, nil
 }
 
-var streamColumns = []int{colCluster, colTopic, colIncarnation, colPartition}
+var streamColumns = [...]int{colCluster, colTopic, colIncarnation, colPartition}
 
 func statsByBounds(out map[frame.Stream]Stats, rg parquet.RowGroup) bool {
 	chunks := rg.ColumnChunks()

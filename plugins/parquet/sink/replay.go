@@ -1,10 +1,10 @@
 package sink
 
 import (
+	"cmp"
 	"context"
-	"encoding/binary"
 	"errors"
-	"fmt"
+	"slices"
 
 	"github.com/twg-io/twg/internal/faultpoint"
 	"github.com/twg-io/twg/plugins/parquet/dirlog"
@@ -12,78 +12,144 @@ import (
 	"github.com/twg-io/twg/plugins/parquet/parts"
 	"github.com/twg-io/twg/plugins/parquet/rawfile"
 	"github.com/twg-io/twg/sdk"
-	"github.com/twg-io/twg/sdk/coverage"
 	"github.com/twg-io/twg/sdk/frame"
 	"github.com/twg-io/twg/sdk/sinkkit"
 )
 
-// Replay implements sdk.Replayer. Which file holds which positions is read,
-// and durable, before the first row is; what is pruned before its turn
-// comes is not reported. Batches ascend by position, and
-// their spans together are the spans that are returned.
+// Replay implements sdk.Replayer.
 func (s *Sink) Replay(ctx context.Context, w sdk.Window, f func(*sdk.Batch) error) ([]sdk.Span, error) {
-	r := &replay{stream: w.Stream, framer: sinkkit.NewFramer(w.Stream, sdk.DefaultLimits, func(b *sdk.Batch) error { return give(ctx, b, f) })}
-	pieces, err := withLog(ctx, s, reading, func(l *dirlog.Log) ([]parts.Piece, error) {
+	return s.ReplayWindows(ctx, []sdk.Window{w}, f)
+}
+
+// ReplayWindows implements sdk.BulkStore. Which file holds which positions is read,
+// and durable, before the first row is; what is pruned before its turn comes is not
+// reported. The spans of the batches together are those that are returned.
+func (s *Sink) ReplayWindows(ctx context.Context, ws []sdk.Window, f func(*sdk.Batch) error) ([]sdk.Span, error) {
+	r := newReplay(ws, func(b *sdk.Batch) error { return give(ctx, b, f) })
+	_, err := withLog(ctx, s, reading, func(l *dirlog.Log) (struct{}, error) {
 		if s.settings().typed() {
-			return nil, errNotRaw
+			return struct{}{}, errNotRaw
 		}
 		r.log = l
-		return l.Pieces(ctx, w.Stream, coverage.Interval{From: w.From, Next: w.Next})
+		return struct{}{}, r.locate(ctx, r.tracks)
 	})
 	if err != nil {
 		return nil, err
 	}
-	if err = r.pieces(ctx, pieces, w.Next); err == nil {
-		err = r.framer.Flush()
-	}
+	err = r.run(ctx)
 	if g, ok := errors.AsType[given](err); ok {
-		return r.framer.Given(), g.error
+		return r.spans(), g.error
 	}
-	if err != nil {
-		err = linklog.OpError(fmt.Sprintf("replay [%d,%d) of %s", w.From, w.Next, w.Stream), err)
-	}
-	return r.framer.Given(), s.judge(s.settings(), replaying, err)
+	return r.spans(), s.judge(s.settings(), replaying, linklog.OpError("replay "+sdk.DescribeWindows(ws), err))
 }
 
-// replay is a Replay on its way.
+// replay reads the files in their order, each for all windows that go on in it.
 type replay struct {
 	log    *dirlog.Log
-	stream sdk.Stream
-	framer *sinkkit.Framer
-	prefix []byte
+	tracks []*track
+	added  int // bytes, since the framers were released
 }
 
-// pieces asks again where a file is gone: its rows may be in a merged one.
-func (r *replay) pieces(ctx context.Context, left []parts.Piece, end int64) (err error) {
-	for len(left) > 0 && err == nil {
-		if err = r.piece(ctx, left[0]); errors.Is(err, parts.ErrGone) {
-			left, err = r.log.Pieces(ctx, r.stream, coverage.Interval{From: left[0].From, Next: end})
-		} else {
-			left = left[1:]
+// sharedBytes bounds what the framers of several windows hold together.
+const sharedBytes = 4 << 20
+
+func newReplay(ws []sdk.Window, give func(*sdk.Batch) error) *replay {
+	r := &replay{}
+	for _, w := range ws {
+		r.tracks = append(r.tracks, &track{Window: w, framer: sinkkit.NewFramer(w.Stream, sdk.DefaultLimits, give)})
+	}
+	return r
+}
+
+// locate finds out which files hold the rest of each track.
+func (r *replay) locate(ctx context.Context, tracks []*track) error {
+	rest := make([]sdk.Window, len(tracks))
+	for i, t := range tracks {
+		if rest[i] = t.Window; len(t.left) > 0 {
+			rest[i].From = t.left[0].From
 		}
+	}
+	pieces, err := r.log.Pieces(ctx, rest)
+	for i := 0; i < len(tracks) && err == nil; i++ {
+		tracks[i].left = pieces[i]
 	}
 	return err
 }
 
-// piece reads what one file holds.
-func (r *replay) piece(ctx context.Context, p parts.Piece) error {
-	if err := r.framer.Begin(p.From); err != nil {
-		return err
+// run asks again where a file is gone: its rows may be in a merged one.
+func (r *replay) run(ctx context.Context) error {
+	for open := slices.Clone(r.tracks); ; {
+		if open = slices.DeleteFunc(open, func(t *track) bool { return len(t.left) == 0 }); len(open) == 0 {
+			return r.release()
+		}
+		oldest := slices.MinFunc(open, func(a, b *track) int { return cmp.Compare(a.left[0].Part.First, b.left[0].Part.First) })
+		err := r.read(ctx, oldest.left[0].Part, open)
+		if errors.Is(err, parts.ErrGone) {
+			err = r.locate(ctx, open)
+		}
+		if err != nil {
+			return err
+		}
 	}
-	file, err := r.log.File(p.Part)
+}
+
+// read takes the tracks through one file.
+func (r *replay) read(ctx context.Context, part parts.Part, tracks []*track) error {
+	file, err := r.log.File(part)
 	if err != nil {
 		return err
 	}
 	defer file.Close()
+	ranges, owners := rangesIn(part, tracks)
 	rows, err := rawfile.OpenFile(file, file.Size())
 	if err == nil {
-		err = rows.Rows(ctx, r.stream, p.Interval, r.row)
+		err = rows.RowsOf(ctx, ranges, func(in int, rec *frame.Record, id []byte) error { return r.add(owners[in], rec, id) })
 	}
 	if err != nil {
-		return r.blame(ctx, p.Part, err)
+		return r.blame(ctx, part, err)
 	}
-	r.framer.End(p.Next)
+	for i := 0; i < len(ranges) && err == nil; i++ {
+		err = owners[i].passTo(ranges[i].Next)
+	}
+	return err
+}
+
+// rangesIn returns what the tracks need next of a file, and the track of each range.
+func rangesIn(part parts.Part, tracks []*track) (ranges []rawfile.Range, owners []*track) {
+	for _, t := range tracks {
+		for _, p := range t.ahead(part) {
+			ranges, owners = append(ranges, rawfile.Range{Stream: t.Stream, Interval: p.Interval}), append(owners, t)
+		}
+	}
+	return ranges, owners
+}
+
+func (r *replay) add(t *track, rec *frame.Record, id []byte) error {
+	if err := t.add(rec, id); err != nil || len(r.tracks) == 1 {
+		return err
+	}
+	if r.added += sinkkit.SizeOf(rec) + len(id); r.added < sharedBytes {
+		return nil
+	}
+	return r.release()
+}
+
+// release gives what has been read.
+func (r *replay) release() error {
+	r.added = 0
+	for _, t := range r.tracks {
+		if err := t.framer.Release(); err != nil {
+			return err
+		}
+	}
 	return nil
+}
+
+func (r *replay) spans() (out []sdk.Span) {
+	for _, t := range r.tracks {
+		out = append(out, t.framer.Given()...)
+	}
+	return out
 }
 
 // given is an error of the caller's.
@@ -107,23 +173,4 @@ func (r *replay) blame(ctx context.Context, file parts.Part, err error) error {
 		return err
 	}
 	return r.log.Damaged(file, err)
-}
-
-func (r *replay) row(rec *frame.Record, id []byte) error {
-	if err := r.checkID(rec.Position, id); err != nil {
-		return err
-	}
-	return r.framer.Add(rec, id)
-}
-
-// checkID holds a record id against the row: its stream's 16 bits are those of
-// the other rows, and its 48 bits are the position.
-func (r *replay) checkID(position int64, id []byte) error {
-	if r.prefix == nil {
-		r.prefix = []byte{id[0], id[1]}
-	}
-	if [2]byte(id) != [2]byte(r.prefix) || int64(binary.BigEndian.Uint64(id)&(1<<48-1)) != position {
-		return fmt.Errorf("position %d of %s has record id %x, which is of another row", position, r.stream, id)
-	}
-	return nil
 }

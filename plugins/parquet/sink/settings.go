@@ -36,6 +36,7 @@ func (s Settings) capabilities() sdk.Capabilities {
 	return sdk.Capabilities{
 		Durable:         true,
 		Replayable:      !s.typed(),
+		Bulk:            !s.typed(),
 		KeepsRefused:    s.typed(),
 		ReadsTables:     s.typed() && len(s.contracts) == 1,
 		OffsetStore:     true,

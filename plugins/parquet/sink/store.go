@@ -2,17 +2,16 @@ package sink
 
 import (
 	"context"
-	"time"
 
 	"github.com/twg-io/twg/plugins/parquet/dirlog"
 	"github.com/twg-io/twg/plugins/parquet/lanes"
 	"github.com/twg-io/twg/sdk"
-	"github.com/twg-io/twg/sdk/coverage"
 )
 
 var (
 	_ sdk.RecoveryStore = (*Sink)(nil)
 	_ sdk.Replayer      = (*Sink)(nil)
+	_ sdk.BulkStore     = (*Sink)(nil)
 )
 
 // Acquire implements sdk.OffsetStore.
@@ -104,49 +103,6 @@ func (s *Sink) Floors(ctx context.Context, lane string, streams []sdk.Stream) ([
 		out[i] = sdk.Floors{Stream: stream, Live: live[i], Raw: raw[i]}
 	}
 	return out, nil
-}
-
-// PlanWindows implements sdk.RecoveryStore.
-func (s *Sink) PlanWindows(ctx context.Context, lane string, w []sdk.RecoveryWindow) ([]sdk.RecoveryWindow, error) {
-	return withLanes(ctx, s, writingLanes, func(st *lanes.Store) ([]sdk.RecoveryWindow, error) { return st.PlanWindows(ctx, lane, w) })
-}
-
-// Windows implements sdk.RecoveryStore.
-func (s *Sink) Windows(ctx context.Context, lane string) ([]sdk.RecoveryWindow, error) {
-	return withLanes(ctx, s, readingLanes, func(st *lanes.Store) ([]sdk.RecoveryWindow, error) { return st.Windows(ctx, lane) })
-}
-
-// ClaimWindow implements sdk.RecoveryStore. The first claim makes this process
-// the directory's recovery host.
-func (s *Sink) ClaimWindow(ctx context.Context, c sdk.WindowClaim) (*sdk.RecoveryWindow, error) {
-	return withLanes(ctx, s, writingLanes, func(st *lanes.Store) (*sdk.RecoveryWindow, error) { return st.ClaimWindow(ctx, c) })
-}
-
-// RenewWindow implements sdk.RecoveryStore.
-func (s *Sink) RenewWindow(ctx context.Context, id, fence uint64, _ time.Duration) (uint64, error) {
-	return withLanes(ctx, s, writingLanes, func(st *lanes.Store) (uint64, error) { return st.RenewWindow(ctx, id, fence) })
-}
-
-// CompleteWindow implements sdk.RecoveryStore.
-func (s *Sink) CompleteWindow(ctx context.Context, c sdk.WindowCompletion) error {
-	_, err := withLanes(ctx, s, writingLanes, func(st *lanes.Store) (struct{}, error) { return struct{}{}, s.complete(ctx, st, c) })
-	return err
-}
-
-func (s *Sink) complete(ctx context.Context, st *lanes.Store, c sdk.WindowCompletion) error {
-	raw := &coverage.Set{}
-	stream, found, err := st.Stream(ctx, c.ID)
-	if err != nil {
-		return err
-	}
-	if found {
-		cov, err := s.Coverage(ctx, sdk.LaneRaw, []sdk.Stream{stream})
-		if err != nil {
-			return err
-		}
-		raw = cov[0].Set
-	}
-	return st.CompleteWindow(ctx, c, raw)
 }
 
 // Prune implements sdk.RecoveryStore. Whole files are removed, and floors rise
