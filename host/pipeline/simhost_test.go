@@ -78,6 +78,7 @@ func (s *sim) configure(role Role) (*simHost, Config) {
 		caps = sdk.Capabilities{Durable: true}
 	}
 	caps.Replayable, caps.HoldsUntilClose = len(h.lanes) > 0, sink.hold
+	caps.Bulk = s.roll(who+"/bulk", 4) > 0
 	cfg := Config{Name: "p", Owner: h.name, Source: simSource{h}, Sink: sink, SinkCaps: caps, Role: role,
 		SourceCaps: sdk.Capabilities{Position: sdk.PositionBroker}, MemoryBudget: h.limit,
 		MaxAckDelay: s.withinLocked(who, 20*time.Second), OnGap: GapContinue, Logger: slog.New(simEars{s, h.name}), Granularity: pick(s, sdk.GranularityBatch, sdk.GranularityRecord),

@@ -242,7 +242,7 @@ func (s *sim) command(l *simLane, retry bool) {
 	for _, p := range orphans {
 		s.adopt(ctx, store, l, p)
 	}
-	w := recovery.New(recovery.Config{Lane: l.name, Pipeline: "p", Owner: h.name, Raw: store, Store: store, Sink: simSecondary{h, l, "command"}, Limits: sdk.DefaultLimits,
+	w := recovery.New(recovery.Config{Lane: l.name, Pipeline: "p", Owner: h.name, Raw: store, Store: store, Bulk: store, Sink: simSecondary{h, l, "command"}, Limits: sdk.DefaultLimits,
 		WindowRows: c.WindowRows, WindowDuration: c.WindowDuration, LeaseTTL: c.LeaseTTL, Budget: c.Budget, Interval: c.Interval, Attempts: 3, DurableFlush: s.kind == flushing, OwnCoverage: s.bug != "unchecked",
 		Stop: make(chan struct{}), Alarm: func(string) {}, Logger: quiet()})
 	defer func() {

@@ -16,10 +16,11 @@ type simLease struct {
 	fence   uint64
 	changed time.Time
 	expires time.Time // by the store's clock
+	over    bool      // a host was told so
 }
 
 func (s *sim) noteLease(id, fence uint64, ttl time.Duration) {
-	s.leases[id] = simLease{fence, time.Now(), s.now().Add(ttl)}
+	s.leases[id] = simLease{fence, time.Now(), s.now().Add(ttl), false}
 }
 
 func (r simRaw) PlanWindows(ctx context.Context, lane string, ws []sdk.RecoveryWindow) (out []sdk.RecoveryWindow, _ error) {
@@ -54,7 +55,16 @@ func (s *sim) planned(who, lane string, asked, inserted []sdk.RecoveryWindow) {
 }
 
 func (r simRaw) Windows(ctx context.Context, lane string) ([]sdk.RecoveryWindow, error) {
-	return consult(ctx, r, "windows", lane, func(store sdk.RecoveryStore) ([]sdk.RecoveryWindow, error) { return store.Windows(ctx, lane) })
+	return consult(ctx, r, "windows", lane, func(store sdk.RecoveryStore) ([]sdk.RecoveryWindow, error) {
+		ws, err := store.Windows(ctx, lane)
+		for _, w := range ws {
+			if lease, held := r.h.s.leases[w.ID]; held && w.Lease == 0 {
+				lease.over = true
+				r.h.s.leases[w.ID] = lease
+			}
+		}
+		return ws, err
+	})
 }
 
 func (r simRaw) ClaimWindow(ctx context.Context, c sdk.WindowClaim) (out *sdk.RecoveryWindow, _ error) {
@@ -102,7 +112,7 @@ func (s *sim) claimed(who string, w *sdk.RecoveryWindow, c sdk.WindowClaim) {
 	if old, held := s.leases[w.ID]; held {
 		s.step("lease expired", who, p, w.From, w.Next)
 		switch {
-		case c.ID != 0 && time.Since(old.changed) < c.TTL:
+		case c.ID != 0 && !old.over && time.Since(old.changed) < c.TTL:
 			s.wrong("INV6: %s takes a window of %s whose lease changed %v ago, its own lasts %v", who, p.name, time.Since(old.changed), c.TTL)
 		case c.ID == 0 && (s.noClock || s.now().Before(old.expires)):
 			s.wrong("INV6: %s takes a window of %s whose lease lasts %v", who, p.name, old.expires.Sub(s.now()))

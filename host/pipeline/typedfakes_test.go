@@ -6,6 +6,7 @@ import (
 	"errors"
 	"math/rand/v2"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -141,6 +142,7 @@ type fakeRaw struct {
 	*ledger.Memory
 	// Replay leaves out both, and says that it has read the first.
 	rowless, unreadable coverage.Interval
+	grouped             atomic.Int64 // windows that were replayed with others
 }
 
 func newFakeRaw() *fakeRaw {
@@ -170,6 +172,11 @@ func (r *fakeRaw) Replay(ctx context.Context, w sdk.Window, f func(*sdk.Batch) e
 	return read, err
 }
 
+func (r *fakeRaw) ReplayWindows(ctx context.Context, ws []sdk.Window, f func(*sdk.Batch) error) ([]sdk.Span, error) {
+	r.grouped.Add(int64(len(ws)))
+	return replayEach(ctx, r, ws, f)
+}
+
 // everyTenth refuses one record of ten.
 var everyTenth = typedtest.Contracts{Outcome: func(p int64) typed.Outcome {
 	if p%10 == 5 {
@@ -190,7 +197,7 @@ func behindRaw(topic *fakeTopic, raw *fakeRaw, table *fakeTable, tables *typed.T
 	c := config(topic, nil)
 	c.Sink, c.Role, c.UntilCaughtUp, c.OnGap, c.SinkCaps.Replayable = raw, role, false, GapContinue, true
 	c.Secondaries = []Secondary{{Name: "db", Sink: table, Recovery: table, Caps: table.caps, Tables: tables, Buffer: 20 << 10, Attempts: 1}}
-	c.Recovery.WindowRows = 40
+	c.Recovery.WindowRows, c.SinkCaps.Bulk = 40, true
 	return c
 }
 

@@ -137,16 +137,16 @@ func TestSpansWithoutRowsAreSentToWhoNotesThem(t *testing.T) {
 	s := sdk.Stream{Topic: "t"}
 	life, end := context.WithCancel(t.Context())
 	defer end()
-	ses := &session{open: map[uint64]*part{}, changed: make(chan struct{}, 1), life: life, end: end}
+	ses := &session{open: map[uint64]*part{}, answers: answers{}, changed: make(chan struct{}, 1), life: life, end: end}
 	w := &writes{s: ses}
 	ses.w = w
-	d := &delivery{r: New(Config{Lane: "copy", Logger: slog.New(slog.DiscardHandler)}), ses: ses, w: &sdk.RecoveryWindow{Window: sdk.Window{Stream: s, Next: 20}}}
-	d.read.AddHeld(coverage.Interval{From: 0, Next: 20})
-	d.sent.AddHeld(coverage.Interval{From: 5, Next: 9})
+	d, l := deliveryOf(New(Config{Lane: "copy", Logger: slog.New(slog.DiscardHandler)}), ses, s)
+	l.read.AddHeld(coverage.Interval{From: 0, Next: 20})
+	l.sent.AddHeld(coverage.Interval{From: 5, Next: 9})
 	if err := d.sendEmptySpans(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	held, _ := ses.takeCoverage()
+	held := ses.takeAnswers().of(s).held
 	if got := fmt.Sprint(held.Held()); got != "[{0 5} {9 20}]" || len(w.got) != 2 || ses.unanswered() != 0 {
 		t.Errorf("held %s of %v", got, w.got)
 	}

@@ -15,6 +15,8 @@ type Config struct {
 	Owner    string // host name and process, for display
 	Raw      sdk.Replayer
 	Store    sdk.RecoveryStore
+	// Bulk, if set, lets small windows be rebuilt together: see group.go.
+	Bulk sdk.BulkStore
 	// Sink is the secondary, in a process of its own.
 	Sink sdk.Sink
 	// DurableFlush means that writes count only once the sink reports them flushed.

@@ -1,6 +1,10 @@
 package recovery
 
-import "github.com/twg-io/twg/sdk/coverage"
+import (
+	"sort"
+
+	"github.com/twg-io/twg/sdk/coverage"
+)
 
 func positions(in []coverage.Interval) (n int64) {
 	for _, i := range in {
@@ -11,7 +15,8 @@ func positions(in []coverage.Interval) (n int64) {
 
 // within clips ascending intervals to [from, next).
 func within(in []coverage.Interval, from, next int64) (out []coverage.Interval) {
-	for _, i := range in {
+	in = in[sort.Search(len(in), func(k int) bool { return in[k].Next > from }):]
+	for _, i := range in[:sort.Search(len(in), func(k int) bool { return in[k].From >= next })] {
 		if i = (coverage.Interval{From: max(i.From, from), Next: min(i.Next, next)}); !i.Empty() {
 			out = append(out, i)
 		}

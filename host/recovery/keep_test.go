@@ -4,7 +4,6 @@ import (
 	"context"
 	"log/slog"
 	"testing"
-	"time"
 
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
@@ -43,12 +42,9 @@ func TestReplayedFrameIsGivenBackOnce(t *testing.T) {
 	s := sdk.Stream{Cluster: "c", Topic: "t"}
 	for _, owned := range []bool{true, false} {
 		w := &takesAll{}
-		ses := &session{w: w, life: t.Context(), open: map[uint64]*part{}, changed: make(chan struct{}, 1)}
-		d := &delivery{
-			r: New(Config{Lane: "copy", Budget: 1 << 20, Logger: slog.New(slog.DiscardHandler)}), ses: ses,
-			w:    &sdk.RecoveryWindow{Window: sdk.Window{Stream: s, Next: 10}},
-			todo: []coverage.Interval{{From: 1, Next: 3}, {From: 5, Next: 9}}, deadline: time.Now().Add(time.Minute), recordedAt: time.Now(),
-		}
+		ses := &session{w: w, life: t.Context(), open: map[uint64]*part{}, answers: answers{}, changed: make(chan struct{}, 1)}
+		r := New(Config{Lane: "copy", Budget: 1 << 20, Logger: slog.New(slog.DiscardHandler)})
+		d, _ := deliveryOf(r, ses, s, coverage.Interval{From: 1, Next: 3}, coverage.Interval{From: 5, Next: 9})
 		b, freed := replayedFrame(t, s, 10), 0
 		if owned {
 			b.Free = func() { freed++ }

@@ -51,6 +51,16 @@ func Read(ctx context.Context, store sdk.RecoveryStore, lane string, streams []s
 	return out, nil
 }
 
+// readCoverageOf reads the streams of windows, which all differ, in their order.
+func (r *Worker) readCoverageOf(ctx context.Context, ws ...sdk.RecoveryWindow) ([]Known, error) {
+	streams := make([]sdk.Stream, len(ws))
+	for i, w := range ws {
+		streams[i] = w.Stream
+	}
+	known, _, err := readCoverage(ctx, r.cfg.Store, r.cfg.Lane, streams)
+	return known, err
+}
+
 // readCoverage is Read without windows, of which there may be thousands.
 func readCoverage(ctx context.Context, store sdk.RecoveryStore, lane string, streams []sdk.Stream) ([]Known, map[sdk.Stream]int, error) {
 	out := make([]Known, len(streams))

@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/twg-io/twg/host/internal/sinksession"
@@ -64,12 +65,25 @@ func (r *Worker) watchLeases(windows []sdk.RecoveryWindow) {
 	r.watched = seen
 }
 
-// renew keeps the lease until ctx ends, and ends the work once it is lost.
-func (r *Worker) renew(ctx context.Context, w *sdk.RecoveryWindow, lost context.CancelCauseFunc) {
+// underLease keeps the leases while work runs, and ends it once one is lost.
+func (r *Worker) underLease(ctx context.Context, ws []sdk.RecoveryWindow, work func(context.Context) error) error {
+	life, cancel := context.WithCancelCause(ctx)
+	var renewing sync.WaitGroup
+	renewing.Go(func() { r.keepLeases(life, ws, cancel) })
+	defer renewing.Wait()
+	defer cancel(nil)
+	r.steady = false
+	err := work(life)
+	if err != nil {
+		r.Close(ctx) // what is unanswered may still land; the next try looks again
+	}
+	return err
+}
+
+func (r *Worker) keepLeases(ctx context.Context, ws []sdk.RecoveryWindow, lost context.CancelCauseFunc) {
 	last := time.Now()
 	for sinksession.Pause(ctx, r.cfg.LeaseTTL/3) {
-		_, err := r.cfg.Store.RenewWindow(ctx, w.ID, w.Fence, r.cfg.LeaseTTL)
-		switch {
+		switch err := r.renew(ctx, ws); {
 		case err == nil:
 			last = time.Now()
 		case sdk.KindOf(err) == sdk.KindFenced || time.Since(last) > r.cfg.LeaseTTL:
@@ -77,6 +91,18 @@ func (r *Worker) renew(ctx context.Context, w *sdk.RecoveryWindow, lost context.
 			return
 		}
 	}
+}
+
+func (r *Worker) renew(ctx context.Context, ws []sdk.RecoveryWindow) error {
+	if len(ws) == 1 {
+		_, err := r.cfg.Store.RenewWindow(ctx, ws[0].ID, ws[0].Fence, r.cfg.LeaseTTL)
+		return err
+	}
+	leases := make([]sdk.WindowLease, len(ws))
+	for i, w := range ws {
+		leases[i] = sdk.WindowLease{ID: w.ID, Fence: w.Fence}
+	}
+	return r.cfg.Bulk.RenewWindows(ctx, leases, r.cfg.LeaseTTL)
 }
 
 // releaseTimeout limits how long an unreachable store can delay the end of a run.
@@ -91,14 +117,27 @@ func (r *Worker) Leave(ctx context.Context) {
 	r.waitFor("", time.Time{})
 	ctx, cancel := context.WithTimeout(grace.Detach(ctx), releaseTimeout)
 	defer cancel()
-	for _, id := range slices.Sorted(maps.Keys(r.claimed)) {
-		err := r.cfg.Store.CompleteWindow(ctx, sdk.WindowCompletion{ID: id, Fence: r.claimed[id]})
-		if err != nil && sdk.KindOf(err) != sdk.KindFenced {
-			r.log.Info("could not give back recovery windows; they are free when their leases end", "lease", r.cfg.LeaseTTL, "error", err)
-			return
-		}
-		delete(r.claimed, id)
+	if err := r.giveBack(ctx); err != nil {
+		r.log.Info("could not give back recovery windows; they are free when their leases end", "lease", r.cfg.LeaseTTL, "error", err)
 	}
+}
+
+func (r *Worker) giveBack(ctx context.Context) error {
+	var undone []sdk.WindowCompletion
+	for _, id := range slices.Sorted(maps.Keys(r.claimed)) {
+		undone = append(undone, sdk.WindowCompletion{ID: id, Fence: r.claimed[id]})
+	}
+	if len(undone) > 1 && r.cfg.Bulk != nil && r.cfg.Bulk.CompleteWindows(ctx, undone) == nil {
+		clear(r.claimed)
+		return nil
+	}
+	for _, c := range undone {
+		if err := r.cfg.Store.CompleteWindow(ctx, c); err != nil && sdk.KindOf(err) != sdk.KindFenced {
+			return err
+		}
+		delete(r.claimed, c.ID)
+	}
+	return nil
 }
 
 // dropLostClaims forgets the claims that others have taken over or completed.

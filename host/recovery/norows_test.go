@@ -2,10 +2,10 @@ package recovery
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
@@ -28,17 +28,13 @@ func TestReplayedBatchWithoutRowsIsCovered(t *testing.T) {
 	store := &recorded{}
 	s := sdk.Stream{Cluster: "c", Topic: "t"}
 	hole := coverage.Interval{From: 3, Next: 9}
-	d := &delivery{
-		r:   New(Config{Lane: "copy", Store: store, Budget: 1 << 20, Logger: slog.New(slog.DiscardHandler)}),
-		ses: &session{open: map[uint64]*part{}}, w: &sdk.RecoveryWindow{Window: sdk.Window{Stream: s, From: 3, Next: 9}},
-		todo: []coverage.Interval{hole}, deadline: time.Now().Add(time.Minute), recordedAt: time.Now(),
-	}
+	r := New(Config{Lane: "copy", Store: store, Budget: 1 << 20, Logger: slog.New(slog.DiscardHandler)})
+	d, _ := deliveryOf(r, &session{open: map[uint64]*part{}, answers: answers{}}, s, hole)
 	span := sdk.Span{Stream: s, From: 3, Next: 9}
 	if err := d.sendMissing(t.Context(), &sdk.Batch{Spans: []sdk.Span{span}}); err != nil {
 		t.Fatal(err)
 	}
-	d.noteRead([]sdk.Span{span})
-	if err := d.finish(t.Context()); err != nil {
+	if err := errors.Join(d.noteRead([]sdk.Span{span}, nil), d.finish(t.Context())); err != nil {
 		t.Fatal(err)
 	}
 	if len(store.got) != 1 || !slices.Equal(store.got[0].Held, []coverage.Interval{hole}) {

@@ -87,7 +87,7 @@ func BenchmarkPlan(b *testing.B) {
 			store := newHoled(c.streams, c.holes, c.claimed)
 			w := New(Config{Lane: "copy", Store: store, Logger: slog.New(slog.DiscardHandler)})
 			for _, s := range store.streams {
-				w.noteSpread(s, 1, 1)
+				w.spread[s] = 1
 			}
 			for b.Loop() {
 				if err := w.plan(b.Context(), nil, Options{WindowRows: 100_000}); err != nil {

@@ -3,6 +3,7 @@ package recovery
 import (
 	"context"
 	"fmt"
+	"maps"
 	"time"
 
 	"github.com/twg-io/twg/internal/faultpoint"
@@ -33,7 +34,7 @@ func (r *Worker) plan(ctx context.Context, streams []sdk.Stream, o Options) erro
 	var want []sdk.RecoveryWindow
 	var b Backlog
 	if streams == nil {
-		r.searcher.forget(known)
+		r.forget(known)
 	}
 	for i := range known {
 		k := &known[i]
@@ -64,6 +65,18 @@ func (r *Worker) plan(ctx context.Context, streams []sdk.Stream, o Options) erro
 	return nil
 }
 
+// forget drops what is known of windows that are gone.
+func (r *Worker) forget(known []Known) {
+	there := map[uint64]bool{}
+	for _, k := range known {
+		for _, w := range k.Windows {
+			there[w.ID] = true
+		}
+	}
+	maps.DeleteFunc(r.searcher.searches, func(id uint64, _ *search) bool { return !there[id] })
+	maps.DeleteFunc(r.strikes, func(id uint64, _ int) bool { return !there[id] })
+}
+
 // Positions are not always records: in a file they are bytes, and a compacted log
 // has gaps. To hold about WindowRows records, a window may span up to maxSpread
 // times as many positions. A new stream gets only probeWindows until its spread is
@@ -84,11 +97,19 @@ func (r *Worker) scaleToSpread(s sdk.Stream, o Options) Options {
 	return o
 }
 
-// noteSpread updates a stream's positions per record after a replay.
-func (r *Worker) noteSpread(s sdk.Stream, positions, rows int64) {
-	if positions > 0 {
-		r.spread[s] = min(max(float64(positions)/float64(max(rows, 1)), 1), maxSpread)
+// noteSpread updates the positions per record after a replay.
+func (r *Worker) noteSpread(legs []*leg) {
+	var all, rows int64
+	for _, l := range legs {
+		if read := positions(l.read.Held()); read > 0 {
+			all, rows = all+read, rows+l.rows
+			r.spread[l.w.Stream], r.lastSpread = spreadOf(read, l.rows), spreadOf(all, rows)
+		}
 	}
+}
+
+func spreadOf(positions, rows int64) float64 {
+	return min(max(float64(positions)/float64(max(rows, 1)), 1), maxSpread)
 }
 
 // pendingRetries returns the positions that were set aside when the retry was

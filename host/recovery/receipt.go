@@ -10,8 +10,28 @@ import (
 
 // written holds the positions of a receipt that awaits a flush.
 type written struct {
-	seq  uint64
-	held []coverage.Interval
+	seq    uint64
+	stream sdk.Stream
+	held   []coverage.Interval
+}
+
+// answers are what the sink has said of each stream.
+type answers map[sdk.Stream]*answer
+
+// answer holds the positions that are durable, and those rejected permanently.
+type answer struct{ held, aside coverage.Set }
+
+func (a answers) of(s sdk.Stream) *answer {
+	if a[s] == nil {
+		a[s] = &answer{}
+	}
+	return a[s]
+}
+
+func (a answers) hold(s sdk.Stream, held []coverage.Interval) {
+	for _, i := range held {
+		a.of(s).held.AddHeld(i)
+	}
 }
 
 func (s *session) handleReceipt(r sdk.Receipt) {
@@ -32,7 +52,7 @@ func (s *session) handleReceipt(r sdk.Receipt) {
 	switch o.Kind {
 	case sdk.Durable, sdk.Written:
 		s.confirmed += b.rows()
-		s.hold(r.Seq, []coverage.Interval{{From: o.From, Next: o.Next}})
+		s.hold(r.Seq, o.Stream, []coverage.Interval{{From: o.From, Next: o.Next}})
 		b.frame.release()
 	case sdk.Rejected:
 		s.reject(r.Seq, o)
@@ -56,20 +76,18 @@ func (s *session) reject(seq uint64, o *sdk.Outcome) {
 		not.AddHeld(span)
 	}
 	for _, i := range not.HeldWithin(span) {
-		s.aside.AddHeld(i)
+		s.answers.of(o.Stream).aside.AddHeld(i)
 	}
-	s.hold(seq, not.Missing(span))
+	s.hold(seq, o.Stream, not.Missing(span))
 }
 
 // hold notes what the sink has, or may have. s.mu is held.
-func (s *session) hold(seq uint64, held []coverage.Interval) {
+func (s *session) hold(seq uint64, stream sdk.Stream, held []coverage.Interval) {
 	if s.needsFlush {
-		s.written = append(s.written, written{seq, held})
+		s.written = append(s.written, written{seq, stream, held})
 		return
 	}
-	for _, i := range held {
-		s.held.AddHeld(i)
-	}
+	s.answers.hold(stream, held)
 }
 
 // handleFlushed marks everything written up to seq as durable.
@@ -80,9 +98,7 @@ func (s *session) handleFlushed(seq uint64) {
 		if w.seq > seq {
 			return false
 		}
-		for _, i := range w.held {
-			s.held.AddHeld(i)
-		}
+		s.answers.hold(w.stream, w.held)
 		return true
 	})
 	s.signal()
@@ -121,11 +137,11 @@ func (s *session) takeRefused() []*part {
 	return r
 }
 
-// takeCoverage returns the positions held and set aside since the last call.
-func (s *session) takeCoverage() (held, aside coverage.Set) {
+// takeAnswers returns the positions held and set aside since the last call.
+func (s *session) takeAnswers() answers {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	held, aside = s.held, s.aside
-	s.held, s.aside = coverage.Set{}, coverage.Set{}
-	return held, aside
+	taken := s.answers
+	s.answers = answers{}
+	return taken
 }

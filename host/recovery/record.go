@@ -8,7 +8,6 @@ import (
 
 	"github.com/twg-io/twg/internal/faultpoint"
 	"github.com/twg-io/twg/sdk"
-	"github.com/twg-io/twg/sdk/coverage"
 )
 
 // recordEvery is how far coverage may lag behind the answers while a window is
@@ -21,50 +20,68 @@ const recordTimeout = 30 * time.Second
 // finish records the last receipts. Positions without a row are recorded too, unless
 // the sink tracks its own coverage and must confirm them.
 func (d *delivery) finish(ctx context.Context) error {
-	var bare coverage.Set
-	for _, i := range d.read.Held() {
-		for _, n := range d.sent.Missing(i) {
-			if !d.r.cfg.OwnCoverage {
-				bare.AddHeld(n)
-			}
+	got := d.takeAnswers()
+	for _, l := range d.legs {
+		if !d.r.cfg.OwnCoverage {
+			got.hold(l.w.Stream, l.bare())
 		}
 	}
-	return d.record(ctx, bare.Held()...)
+	return d.cover(ctx, got)
 }
 
-// record adds the receipts since the last call, and the intervals in more, to the
-// lane's coverage.
-func (d *delivery) record(ctx context.Context, more ...coverage.Interval) error {
+// record adds the receipts since the last call to the lane's coverage.
+func (d *delivery) record(ctx context.Context) error { return d.cover(ctx, d.takeAnswers()) }
+
+func (d *delivery) takeAnswers() answers {
 	d.recordedAt = time.Now()
-	held, aside := d.ses.takeCoverage()
-	if len(held.Held()) > 0 && d.ses.takeConfirmed() {
+	got := d.ses.takeAnswers()
+	holds := func(l *leg) bool { return len(got.of(l.w.Stream).held.Held()) > 0 }
+	if slices.ContainsFunc(d.legs, holds) && d.ses.takeConfirmed() {
 		d.tookRecords = true
 	}
-	for _, i := range more {
-		held.AddHeld(i)
-	}
-	return d.cover(ctx, *held.Without(d.passed), aside)
+	return got
 }
 
-// cover records what the lane has, and what is set aside.
-func (d *delivery) cover(ctx context.Context, held, aside coverage.Set) error {
-	rec := sdk.CoverageRecord{Stream: d.w.Stream, Held: slices.Clone(held.Held()), SetAside: slices.Clone(aside.Held())}
-	if len(rec.Held) == 0 && len(rec.SetAside) == 0 {
+// cover records what the lane has of the legs, and what is set aside.
+func (d *delivery) cover(ctx context.Context, got answers) error {
+	var records []sdk.CoverageRecord
+	for _, l := range d.legs {
+		a := got.of(l.w.Stream)
+		records = append(records, sdk.CoverageRecord{Stream: l.w.Stream, Held: a.held.Without(l.passed).Held(), SetAside: a.aside.Held()})
+	}
+	if err := d.r.record(ctx, records...); err != nil {
+		return err
+	}
+	for i, l := range d.legs {
+		l.refused = append(l.refused, records[i].SetAside...)
+		for _, c := range slices.Concat(records[i].Held, records[i].SetAside) {
+			l.covered.AddHeld(c)
+		}
+	}
+	return nil
+}
+
+// record adds to the lane's coverage.
+func (r *Worker) record(ctx context.Context, records ...sdk.CoverageRecord) error {
+	records = slices.DeleteFunc(slices.Clone(records), func(c sdk.CoverageRecord) bool { return len(c.Held)+len(c.SetAside) == 0 })
+	if len(records) == 0 {
 		return nil
 	}
 	faultpoint.Hit("recover-cover")
-	if err := d.r.cfg.Store.Record(ctx, d.r.cfg.Lane, []sdk.CoverageRecord{rec}); err != nil {
-		return fmt.Errorf("record coverage of lane %s: %w", d.r.cfg.Lane, err)
+	if err := r.cfg.Store.Record(ctx, r.cfg.Lane, records); err != nil {
+		return fmt.Errorf("record coverage of lane %s: %w", r.cfg.Lane, err)
 	}
-	d.refused = append(d.refused, rec.SetAside...)
-	for _, i := range slices.Concat(rec.Held, rec.SetAside) {
-		d.covered.AddHeld(i)
-	}
-	d.r.mu.Lock()
-	d.r.backlog.Rebuilt += positions(rec.Held)
-	// Keep the backlog current: the next plan may be hours away.
-	d.r.backlog.Positions = max(d.r.backlog.Positions-positions(rec.Held)-positions(rec.SetAside), 0)
-	d.r.backlog.SetAside += positions(rec.SetAside)
-	d.r.mu.Unlock()
+	r.countRebuilt(records)
 	return nil
+}
+
+// countRebuilt keeps the backlog current: the next plan may be hours away.
+func (r *Worker) countRebuilt(records []sdk.CoverageRecord) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, c := range records {
+		r.backlog.Rebuilt += positions(c.Held)
+		r.backlog.SetAside += positions(c.SetAside)
+		r.backlog.Positions = max(r.backlog.Positions-positions(c.Held)-positions(c.SetAside), 0)
+	}
 }

@@ -6,7 +6,6 @@ import (
 	"log/slog"
 	"testing"
 	"testing/synctest"
-	"time"
 
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
@@ -34,15 +33,13 @@ func TestRefusedBatchesTakeRoomInTheBudget(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			s := sdk.Stream{Cluster: "c", Topic: "t"}
 			w := &refusing{kind: kind}
-			w.ses = &session{w: w, life: t.Context(), open: map[uint64]*part{}, changed: make(chan struct{}, 1)}
+			w.ses = &session{w: w, life: t.Context(), open: map[uint64]*part{}, answers: answers{}, changed: make(chan struct{}, 1)}
 			size := replayedFrame(t, s, 100).Bytes()
-			d := &delivery{
-				r: New(Config{Lane: "copy", Budget: 3 * size, Attempts: 2, Logger: slog.New(slog.DiscardHandler)}), ses: w.ses,
-				w:    &sdk.RecoveryWindow{Window: sdk.Window{Stream: s, Next: 100}},
-				todo: []coverage.Interval{{Next: 100}}, deadline: time.Now().Add(time.Hour), recordedAt: time.Now(),
-			}
+			r := New(Config{Lane: "copy", Budget: 3 * size, Attempts: 2, Logger: slog.New(slog.DiscardHandler)})
+			d, l := deliveryOf(r, w.ses, s, coverage.Interval{Next: 100})
 			var err error
 			for range 20 {
+				l.sent = coverage.Set{}
 				if err = d.sendMissing(t.Context(), replayedFrame(t, s, 100)); err != nil {
 					break
 				}
@@ -70,7 +67,7 @@ func TestWindowsThatArePlannedAtATimeAreBounded(t *testing.T) {
 			t.Errorf("%d streams that are not known: %d windows, %v", c.streams, store.planned, err)
 		}
 		for _, s := range store.streams {
-			w.noteSpread(s, 1, 1)
+			w.spread[s] = 1
 		}
 		if err := w.plan(t.Context(), nil, Options{WindowRows: 1}); err != nil {
 			t.Fatal(err)

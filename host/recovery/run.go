@@ -91,22 +91,23 @@ func (r *Worker) Once(ctx context.Context, streams []sdk.Stream, o Options) (win
 	if err := r.plan(ctx, streams, o); err != nil {
 		return 0, err
 	}
+	defer func() { r.queue = nil }()
 	var failed error // the first window error
 	for streak := 0; ctx.Err() == nil && !r.stopping(); {
 		w, err := r.claim(ctx)
 		if err != nil || w == nil {
 			return windows, errors.Join(failed, cmp.Or(err, checkErr))
 		}
-		r.claimed[w.ID] = w.Fence
+		ws := r.withCompany(ctx, w)
 		r.waitFor("", time.Time{})
-		err = r.rebuildLeased(ctx, w)
+		err = r.rebuildLeased(ctx, ws)
 		if err == nil && r.cfg.InOrder != nil && w.Fence > 1 {
 			// New windows are claimed first, so none is left: plan again, or streams
 			// in trouble would take turns for ever.
-			return windows + 1, errors.Join(failed, checkErr)
+			return windows + len(ws), errors.Join(failed, checkErr)
 		}
 		if err == nil {
-			windows, streak = windows+1, 0
+			windows, streak = windows+len(ws), 0
 			continue
 		}
 		r.checkedAt = time.Time{}

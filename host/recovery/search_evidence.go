@@ -83,10 +83,7 @@ func (s *searcher) setAside(ctx context.Context, w *sdk.RecoveryWindow, f *searc
 	if _, err := s.r.session(ctx); err != nil { // once one is open, the record has landed or never will
 		return fmt.Errorf("%w: %w", errNoSession, err)
 	}
-	var aside coverage.Set
-	aside.AddHeld(f.suspect)
-	d := &delivery{r: s.r, w: w}
-	if err := d.cover(ctx, coverage.Set{}, aside); err != nil {
+	if err := s.r.record(ctx, sdk.CoverageRecord{Stream: w.Stream, SetAside: []coverage.Interval{f.suspect}}); err != nil {
 		return err
 	}
 	f.done.AddHeld(f.suspect)

@@ -284,14 +284,13 @@ func TestEmptySpansAreNoEvidence(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := &delivery{r: r, ses: ses, w: &sdk.RecoveryWindow{Window: sdk.Window{Stream: store.streams[0], Next: 100}},
-		todo: []coverage.Interval{{Next: 100}}, deadline: time.Now().Add(time.Hour), recordedAt: time.Now()}
+	d, l := deliveryOf(r, ses, store.streams[0], coverage.Interval{Next: 100})
 	for _, c := range []struct {
 		send func() error
 		took bool
 	}{
 		{func() error {
-			d.read.AddHeld(coverage.Interval{From: 50, Next: 60})
+			l.read.AddHeld(coverage.Interval{From: 50, Next: 60})
 			return d.sendEmptySpans(t.Context())
 		}, false},
 		{func() error { return d.sendMissing(t.Context(), replayedFrame(t, store.streams[0], 10)) }, true},

@@ -3,7 +3,6 @@ package recovery
 import (
 	"context"
 	"errors"
-	"maps"
 	"time"
 
 	"github.com/twg-io/twg/host/internal/sinksession"
@@ -65,7 +64,7 @@ func (s *searcher) sendAndSearch(ctx context.Context, w *sdk.RecoveryWindow, tod
 			s.r.Close(ctx) // nothing is in flight
 		}
 		d, err := s.attempt(ctx, w, f, selected, deadline)
-		refused = append(refused, d.refused...)
+		refused = append(refused, d.legs[0].refused...)
 		switch {
 		case err == nil:
 			for _, i := range selected {
@@ -88,11 +87,12 @@ func (s *searcher) sendAndSearch(ctx context.Context, w *sdk.RecoveryWindow, tod
 
 // attempt runs one delivery in f's groups and notes what it achieved.
 func (s *searcher) attempt(ctx context.Context, w *sdk.RecoveryWindow, f *search, todo []coverage.Interval, deadline time.Time) (*delivery, error) {
-	d := s.r.newDelivery(w, deadline)
+	d := s.r.newDelivery(deadline)
+	l := d.add(w, todo)
 	d.send = func(ctx context.Context, b *sdk.Batch, parts []*part) error { return f.sendInGroups(ctx, d, b, parts) }
 	f.inGroup = 0
-	err := d.run(ctx, todo)
-	for _, i := range d.covered.Held() {
+	err := d.run(ctx)
+	for _, i := range l.covered.Held() {
 		f.done.AddHeld(i)
 	}
 	if d.tookRecords {
@@ -120,15 +120,4 @@ func (s *searcher) pauseOrGiveUp(ctx context.Context, f *search, todo []coverage
 		return context.Cause(ctx)
 	}
 	return nil
-}
-
-// forget drops the searches whose windows are gone: another host has completed them.
-func (s *searcher) forget(known []Known) {
-	there := map[uint64]bool{}
-	for _, k := range known {
-		for _, w := range k.Windows {
-			there[w.ID] = true
-		}
-	}
-	maps.DeleteFunc(s.searches, func(id uint64, _ *search) bool { return !there[id] })
 }

@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/twg-io/twg/host/internal/sinksession"
@@ -13,14 +14,13 @@ import (
 // sendMissing sends the part of a replayed batch that is missing.
 func (d *delivery) sendMissing(ctx context.Context, b *sdk.Batch) error {
 	// Each claim gets something done, however short its time is.
-	if len(d.sent.Held()) > 0 && time.Now().After(d.deadline) || d.r.stopping() {
+	if d.begun && time.Now().After(d.deadline) || d.r.stopping() {
 		return errOutOfTime
 	}
 	faultpoint.Hit("replayed")
 	if b.Frame.Len() == 0 {
 		return nil // positions without a record: read, and nothing to send
 	}
-	d.rows += int64(b.Frame.NumRecords())
 	d.r.yield(ctx, b.Frame.NumRecords())
 	if err := d.awaitRoom(ctx, weight(b)); err != nil {
 		return err
@@ -64,18 +64,20 @@ func (d *delivery) awaitRoom(ctx context.Context, bytes int64) error {
 // missingParts returns one part for each hole that b fills.
 func (d *delivery) missingParts(b *sdk.Batch) (out []*part, err error) {
 	for _, s := range b.Spans {
-		if s.Stream != d.w.Stream {
-			return nil, sdk.Errorf(sdk.KindFatal, "replay", "raw sent %s for a window of %s", s.Stream, d.w.Stream)
+		l, err := d.legOf(s)
+		if err != nil {
+			return nil, err
 		}
-		for _, i := range within(d.todo, s.From, s.Next) {
-			out = append(out, newPart(d.span(i), rowsOf(b.Frame, i)))
+		l.rows += int64(b.Frame.NumRecords())
+		for _, i := range without(within(l.todo, s.From, s.Next), &l.sent) {
+			out = append(out, newPart(d.span(l, i), rowsOf(b.Frame, i)))
 		}
 	}
 	return out, nil
 }
 
-func (d *delivery) span(i coverage.Interval) sdk.Span {
-	return sdk.Span{Stream: d.w.Stream, From: i.From, Next: i.Next, Run: d.r.run}
+func (d *delivery) span(l *leg, i coverage.Interval) sdk.Span {
+	return sdk.Span{Stream: l.w.Stream, From: i.From, Next: i.Next, Run: d.r.run}
 }
 
 func (d *delivery) sendParts(ctx context.Context, b *sdk.Batch, parts []*part) error {
@@ -91,16 +93,17 @@ func (d *delivery) sendParts(ctx context.Context, b *sdk.Batch, parts []*part) e
 }
 
 func (d *delivery) sendPart(ctx context.Context, p *part) error {
-	d.sent.AddHeld(coverage.Interval{From: p.span.From, Next: p.span.Next})
+	d.begun = true
+	d.byStream[p.span.Stream].sent.AddHeld(coverage.Interval{From: p.span.From, Next: p.span.Next})
 	return d.ses.send(ctx, p)
 }
 
 // sendEmptySpans sends the positions that were read but have no row, so that the
 // sink can add them to its coverage.
 func (d *delivery) sendEmptySpans(ctx context.Context) error {
-	for _, i := range d.read.Held() {
-		for _, n := range d.sent.Missing(i) {
-			if err := d.sendSpan(ctx, n); err != nil {
+	for _, l := range d.legs {
+		for _, i := range l.bare() {
+			if err := d.sendSpan(ctx, l, i); err != nil {
 				return err
 			}
 		}
@@ -109,8 +112,8 @@ func (d *delivery) sendEmptySpans(ctx context.Context) error {
 }
 
 // sendSpan sends positions without rows.
-func (d *delivery) sendSpan(ctx context.Context, i coverage.Interval) error {
-	p := newPart(d.span(i), sdk.RowRange{})
+func (d *delivery) sendSpan(ctx context.Context, l *leg, i coverage.Interval) error {
+	p := newPart(d.span(l, i), sdk.RowRange{})
 	p.frame = &sharedFrame{refs: 1}
 	return d.sendPart(ctx, p)
 }
@@ -126,7 +129,7 @@ func (d *delivery) drain(ctx context.Context) error {
 		if len(refused) == 0 {
 			return nil
 		}
-		if attempt >= d.r.cfg.Attempts || d.r.blocked(d.w.Stream) {
+		if attempt >= d.r.cfg.Attempts || slices.ContainsFunc(refused, func(p *part) bool { return d.r.blocked(p.span.Stream) }) {
 			return errRefused
 		}
 		if !sinksession.Pause(ctx, backoff.Delay(attempt)) {

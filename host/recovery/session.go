@@ -8,7 +8,6 @@ import (
 	"github.com/twg-io/twg/host/internal/sinksession"
 	"github.com/twg-io/twg/internal/grace"
 	"github.com/twg-io/twg/sdk"
-	"github.com/twg-io/twg/sdk/coverage"
 )
 
 // session is a worker's session with the secondary. One goroutine writes; receipts
@@ -26,10 +25,9 @@ type session struct {
 	mu      sync.Mutex
 	open    map[uint64]*part
 	bytes   int64
-	held    coverage.Set // durable positions of the current window
-	aside   coverage.Set // rejected permanently
-	written []written    // written but not flushed
-	refused []*part      // to be sent again
+	answers answers   // of the current delivery, and not yet recorded
+	written []written // written but not flushed
+	refused []*part   // to be sent again
 	// refusedBytes is the weight of refused, which stays in memory until it is resent.
 	refusedBytes int64
 	changed      chan struct{}
@@ -40,7 +38,7 @@ type session struct {
 
 func (r *Worker) openSession(ctx context.Context) (*session, error) {
 	r.lastSession++
-	s := &session{id: r.lastSession, open: map[uint64]*part{}, changed: make(chan struct{}, 1), needsFlush: r.cfg.DurableFlush}
+	s := &session{id: r.lastSession, open: map[uint64]*part{}, answers: answers{}, changed: make(chan struct{}, 1), needsFlush: r.cfg.DurableFlush}
 	s.life, s.end = context.WithCancel(context.WithoutCancel(ctx))
 	w, err := r.cfg.Sink.Open(ctx, sdk.Session{
 		ID: s.id, Role: sdk.RoleSecondary, Pipeline: r.cfg.Pipeline, Owner: r.cfg.Owner, Limits: r.cfg.Limits, Report: s.handleReceipt, Flushed: s.handleFlushed, Fail: s.failFromSink,

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"sync"
 	"testing"
 	"time"
 
@@ -23,11 +24,16 @@ type table struct {
 	streams []sdk.Stream
 	floor   int64
 	step    int64 // there is a record at every such position
+
+	mu     sync.Mutex
+	groups []int // the windows of each ReplayWindows
 }
 
 // newTable has n streams, of each of which raw holds rows positions.
-func newTable(n int, rows int64) *table {
-	s := &table{Memory: ledger.NewMemory(ledger.Env{Now: time.Now}), floor: rows, step: 1}
+func newTable(n int, rows int64) *table { return newTableIn(ledger.Env{Now: time.Now}, n, rows) }
+
+func newTableIn(env ledger.Env, n int, rows int64) *table {
+	s := &table{Memory: ledger.NewMemory(env), floor: rows, step: 1}
 	for i := range n {
 		x := sdk.Stream{Cluster: "c", Topic: fmt.Sprintf("t%d", i)}
 		s.streams = append(s.streams, x)
@@ -71,8 +77,11 @@ func (s *table) full(from int) (n int) {
 }
 
 // Replay gives frames of 10 rows.
-func (s *table) Replay(_ context.Context, w sdk.Window, f func(*sdk.Batch) error) ([]sdk.Span, error) {
+func (s *table) Replay(ctx context.Context, w sdk.Window, f func(*sdk.Batch) error) ([]sdk.Span, error) {
 	for at := w.From; at < w.Next; at += 10 * s.step {
+		if ctx.Err() != nil {
+			return nil, context.Cause(ctx)
+		}
 		next := min(at+10*s.step, w.Next)
 		var b frame.Builder
 		b.Reset()
@@ -92,6 +101,27 @@ func (s *table) Replay(_ context.Context, w sdk.Window, f func(*sdk.Batch) error
 		}
 	}
 	return []sdk.Span{{Stream: w.Stream, From: w.From, Next: w.Next}}, nil
+}
+
+func (s *table) ReplayWindows(ctx context.Context, ws []sdk.Window, f func(*sdk.Batch) error) (read []sdk.Span, _ error) {
+	s.mu.Lock()
+	s.groups = append(s.groups, len(ws))
+	s.mu.Unlock()
+	for _, w := range ws {
+		spans, err := s.Replay(ctx, w, f)
+		if err != nil {
+			return nil, err
+		}
+		read = append(read, spans...)
+	}
+	return read, nil
+}
+
+// deliveryOf is a delivery of some holes of one stream.
+func deliveryOf(r *Worker, ses *session, s sdk.Stream, todo ...coverage.Interval) (*delivery, *leg) {
+	d := r.newDelivery(time.Now().Add(time.Hour))
+	d.ses = ses
+	return d, d.add(&sdk.RecoveryWindow{Window: sdk.Window{Stream: s}}, todo)
 }
 
 // moody answers each batch at once, as answer says; 0: its process dies of it. sent
@@ -135,7 +165,7 @@ func (w *moodyWriter) dead() error {
 
 func newWorker(t *testing.T, store *table, answer func(*sdk.Span) sdk.OutcomeKind) (*Worker, *moody) {
 	m := &moody{answer: answer, sent: map[string]int{}}
-	w := New(Config{Lane: copyLane, Store: store, Raw: store, Sink: m, LeaseTTL: 30 * time.Second, Interval: 5 * time.Second, WindowRows: 100,
+	w := New(Config{Lane: copyLane, Store: store, Raw: store, Bulk: store, Sink: m, LeaseTTL: 30 * time.Second, Interval: 5 * time.Second, WindowRows: 100,
 		WindowDuration: 5 * time.Minute, Budget: 16 << 20, Attempts: 5, Alarm: func(string) {}, Logger: slog.New(slog.DiscardHandler)})
 	t.Cleanup(func() { w.Close(context.Background()) })
 	return w, m

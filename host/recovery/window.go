@@ -11,33 +11,34 @@ import (
 	"github.com/twg-io/twg/sdk/coverage"
 )
 
-// rebuildLeased rebuilds a window under its lease.
-func (r *Worker) rebuildLeased(ctx context.Context, w *sdk.RecoveryWindow) error {
-	if r.blocked(w.Stream) {
-		return nil
+// rebuildLeased rebuilds the windows of a claim.
+func (r *Worker) rebuildLeased(ctx context.Context, ws []sdk.RecoveryWindow) (err error) {
+	for _, w := range ws {
+		r.claimed[w.ID] = w.Fence
 	}
-	life, cancel := context.WithCancelCause(ctx)
-	renewed := make(chan struct{})
-	go func() {
-		defer close(renewed)
-		r.renew(life, w, cancel)
-	}()
-	defer func() {
-		cancel(nil)
-		<-renewed
-	}()
-	err := r.rebuild(life, w)
-	if err != nil {
-		r.Close(ctx) // what is unanswered may still land; the next try looks again
+	w := &ws[0]
+	switch {
+	case len(ws) > 1:
+		err = r.rebuildGroup(ctx, ws)
+	case !r.blocked(w.Stream):
+		err = r.underLease(ctx, ws, func(ctx context.Context) error { return r.rebuild(ctx, w) })
 	}
 	if errors.Is(err, errLeaseLost) || sdk.KindOf(err) == sdk.KindFenced {
 		r.log.Info("another host has the window", "stream", w.Stream.String(), "from", w.From, "next", w.Next)
 		return nil
 	}
 	if err != nil {
-		return fmt.Errorf("rebuild [%d,%d) of %s: %w", w.From, w.Next, w.Stream, err)
+		return fmt.Errorf("rebuild %s: %w", describe(ws), err)
 	}
 	return nil
+}
+
+func describe(ws []sdk.RecoveryWindow) string {
+	plain := make([]sdk.Window, len(ws))
+	for i, w := range ws {
+		plain[i] = w.Window
+	}
+	return sdk.DescribeWindows(plain)
 }
 
 func (r *Worker) blocked(s sdk.Stream) bool { return r.cfg.Blocked != nil && r.cfg.Blocked(s) }
@@ -45,17 +46,15 @@ func (r *Worker) blocked(s sdk.Stream) bool { return r.cfg.Blocked != nil && r.c
 // rebuild rereads coverage under the lease, delivers what is still missing, and
 // completes the window.
 func (r *Worker) rebuild(ctx context.Context, w *sdk.RecoveryWindow) error {
-	known, _, err := readCoverage(ctx, r.cfg.Store, r.cfg.Lane, []sdk.Stream{w.Stream})
+	known, err := r.readCoverageOf(ctx, *w)
 	if err != nil {
 		return err
 	}
 	k := &known[0]
 	if r.cfg.InOrder != nil {
-		return r.follow(ctx, w, k)
+		return r.follow(ctx, w, known)
 	}
-	hull := coverage.Interval{From: w.From, Next: w.Next}
-	o := Options{Within: hull, RetrySetAside: w.RetrySetAside}
-	before, todo := positions(k.Lane.HeldWithin(hull)), k.Missing(o)
+	before, todo := positions(k.Lane.HeldWithin(extent(w))), k.lacks(w)
 	var late bool
 	var refused []coverage.Interval
 	if len(todo) > 0 {
@@ -67,20 +66,53 @@ func (r *Worker) rebuild(ctx context.Context, w *sdk.RecoveryWindow) error {
 	return r.complete(ctx, w, before, late, refused)
 }
 
-// complete ends the lease and reports what is done: positions that the lane holds or
-// has set aside (in a retry, only those rejected again), and raw's voids other than
-// pruned ones.
+func extent(w *sdk.RecoveryWindow) coverage.Interval {
+	return coverage.Interval{From: w.From, Next: w.Next}
+}
+
+// lacks returns what is to be delivered of w.
+func (k *Known) lacks(w *sdk.RecoveryWindow) []coverage.Interval {
+	return k.Missing(Options{Within: extent(w), RetrySetAside: w.RetrySetAside})
+}
+
+// complete ends the lease and reports what is done.
 //
 // A window that made no progress despite having time keeps its lease until that
 // expires. Otherwise it would be claimed again immediately.
 func (r *Worker) complete(ctx context.Context, w *sdk.RecoveryWindow, before int64, late bool, refused []coverage.Interval) error {
-	known, _, err := readCoverage(ctx, r.cfg.Store, r.cfg.Lane, []sdk.Stream{w.Stream})
+	known, err := r.readCoverageOf(ctx, *w)
 	if err != nil {
 		return err
 	}
-	k := &known[0]
-	hull := coverage.Interval{From: w.From, Next: w.Next}
-	lost := k.Unrecoverable(Options{Within: hull})
+	c, left := known[0].completion(w, refused)
+	if len(left) > 0 && !late && positions(known[0].Lane.HeldWithin(extent(w))) == before {
+		r.log.Warn("nothing could be done for a window; it waits until its lease is over", "stream", w.Stream.String(),
+			"from", left[0].From, "next", left[len(left)-1].Next, "lease", r.cfg.LeaseTTL)
+		return nil
+	}
+	faultpoint.Hit("complete")
+	return r.completed(r.cfg.Store.CompleteWindow(ctx, c), len(left) == 0, *w)
+}
+
+// completed takes the store's answer to a completion.
+func (r *Worker) completed(err error, finished bool, ws ...sdk.RecoveryWindow) error {
+	if sdk.KindOf(err) == sdk.KindRejected { // coverage was retracted meanwhile because the sink lost data
+		return sdk.Errorf(sdk.KindRetryable, "complete window", "%w", err)
+	}
+	if err != nil {
+		return err
+	}
+	for _, w := range ws {
+		delete(r.claimed, w.ID)
+	}
+	r.steady = finished
+	return nil
+}
+
+// completion says what is done of w: positions that the lane holds or has set aside
+// (in a retry, only those rejected again), and raw's voids other than pruned ones. left
+// is what is neither done nor lost.
+func (k *Known) completion(w *sdk.RecoveryWindow, refused []coverage.Interval) (_ sdk.WindowCompletion, left []coverage.Interval) {
 	done := k.Lane.Clone()
 	for _, i := range k.finallySetAside(w, refused) {
 		done.AddHeld(i)
@@ -90,24 +122,8 @@ func (r *Worker) complete(ctx context.Context, w *sdk.RecoveryWindow, before int
 			done.AddHeld(v.Interval)
 		}
 	}
-	settled := done.Clone()
-	for _, i := range lost {
-		settled.AddHeld(i)
-	}
-	if left := settled.Missing(hull); len(left) > 0 && !late && positions(k.Lane.HeldWithin(hull)) == before {
-		r.log.Warn("nothing could be done for a window; it waits until its lease is over", "stream", w.Stream.String(),
-			"from", left[0].From, "next", left[len(left)-1].Next, "lease", r.cfg.LeaseTTL)
-		return nil
-	}
-	faultpoint.Hit("complete")
-	err = r.cfg.Store.CompleteWindow(ctx, sdk.WindowCompletion{ID: w.ID, Fence: w.Fence, Done: doneOf(done, hull), Unrecoverable: lost})
-	if err == nil {
-		delete(r.claimed, w.ID)
-	}
-	if sdk.KindOf(err) == sdk.KindRejected { // coverage was retracted meanwhile because the sink lost data
-		return sdk.Errorf(sdk.KindRetryable, "complete window", "%w", err)
-	}
-	return err
+	lost := k.Unrecoverable(Options{Within: extent(w)})
+	return sdk.WindowCompletion{ID: w.ID, Fence: w.Fence, Done: doneOf(done, extent(w)), Unrecoverable: lost}, without(done.Missing(extent(w)), heldSet(lost))
 }
 
 // finallySetAside returns the set-aside positions that need not keep w open. In a

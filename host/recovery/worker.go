@@ -25,9 +25,14 @@ type Worker struct {
 	// toRetry holds the positions of a requested retry that have no window yet. Each is
 	// planned only once, so a second rejection is final.
 	toRetry map[sdk.Stream]*coverage.Set
-	// spread is each stream's positions per record, measured on its latest window.
-	spread   map[sdk.Stream]float64
-	searcher *searcher
+	// spread is each stream's positions per record, measured on its latest window, and
+	// lastSpread that of the latest delivery.
+	spread     map[sdk.Stream]float64
+	lastSpread float64
+	strikes    map[uint64]int       // by window id: the groups that did not finish it although they had time
+	steady     bool                 // the latest claim finished its windows
+	queue      []sdk.RecoveryWindow // the lane's windows in the order of their turns, as last listed
+	searcher   *searcher
 
 	mu      sync.Mutex
 	backlog Backlog
@@ -43,7 +48,7 @@ func New(cfg Config) *Worker {
 	r := &Worker{
 		cfg: cfg, log: cfg.Logger.With("sink", cfg.Lane),
 		lastSession: sinksession.RandomID(), run: sinksession.RandomID(),
-		watched: map[uint64]watchedLease{}, claimed: map[uint64]uint64{},
+		watched: map[uint64]watchedLease{}, claimed: map[uint64]uint64{}, strikes: map[uint64]int{},
 		lost: map[sdk.Stream]*coverage.Set{}, toRetry: map[sdk.Stream]*coverage.Set{}, spread: map[sdk.Stream]float64{},
 	}
 	r.searcher = newSearcher(r)

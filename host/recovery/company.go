@@ -1,0 +1,104 @@
+package recovery
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/twg-io/twg/sdk"
+)
+
+// maxGroup is the most windows in a group.
+const maxGroup = 1024
+
+// groupSize is a sixteenth for each group in which a window was not finished, so that
+// one which makes them fail is alone after the third.
+func (r *Worker) groupSize(w *sdk.RecoveryWindow) int {
+	if r.searcher.searches[w.ID] != nil || r.blocked(w.Stream) {
+		return 1
+	}
+	return max(maxGroup>>(4*r.strikes[w.ID]), 1)
+}
+
+// withCompany claims further windows, until all together have about WindowRows records.
+// It does so only after a claim that went well: during an outage, every group would
+// fail.
+func (r *Worker) withCompany(ctx context.Context, first *sdk.RecoveryWindow) []sdk.RecoveryWindow {
+	alone := []sdk.RecoveryWindow{*first}
+	if r.cfg.Bulk == nil || !r.steady || r.groupSize(first) == 1 || r.records(first) >= float64(r.cfg.WindowRows) {
+		return alone
+	}
+	more, err := r.claimCompany(ctx, first)
+	if err != nil {
+		r.log.Warn("windows could not be claimed together; going on with one", "error", err)
+	}
+	return append(alone, more...)
+}
+
+func (r *Worker) claimCompany(ctx context.Context, first *sdk.RecoveryWindow) ([]sdk.RecoveryWindow, error) {
+	queue, err := r.queueBehind(ctx, first)
+	if err != nil {
+		return nil, err
+	}
+	var claims []sdk.WindowClaim
+	for _, w := range r.choose(first, queue) {
+		claims = append(claims, sdk.WindowClaim{Lane: r.cfg.Lane, Holder: r.cfg.Owner, TTL: r.cfg.LeaseTTL, ID: w.ID, LeaseVersion: w.LeaseVersion})
+		w.State = sdk.WindowUnrecoverable // ours or another host's, so it is not chosen again
+	}
+	if len(claims) == 0 {
+		return nil, nil
+	}
+	return r.cfg.Bulk.ClaimWindows(ctx, claims)
+}
+
+// choose takes windows from the front of the queue: one of each stream, and only those
+// that have had as many claims and as much trouble as first.
+func (r *Worker) choose(first *sdk.RecoveryWindow, queue []sdk.RecoveryWindow) (out []*sdk.RecoveryWindow) {
+	size, room := r.groupSize(first), float64(r.cfg.WindowRows)-r.records(first)
+	streams := map[sdk.Stream]bool{first.Stream: true}
+	for i := 0; i < len(queue) && queue[i].Fence == first.Fence-1 && len(streams) < size; i++ {
+		w := &queue[i]
+		if streams[w.Stream] || !r.free(w) || r.groupSize(w) != size {
+			continue
+		}
+		if room -= r.records(w); room < 0 {
+			break
+		}
+		out, streams[w.Stream] = append(out, w), true
+	}
+	return out
+}
+
+// queueBehind returns the windows that the store would offer after first. They are
+// listed again only if first is new to the list: a claim names the version of its lease,
+// so one that is out of date just fails.
+func (r *Worker) queueBehind(ctx context.Context, first *sdk.RecoveryWindow) (_ []sdk.RecoveryWindow, err error) {
+	before := sdk.RecoveryWindow{ID: first.ID, Fence: first.Fence - 1}
+	at, listed := slices.BinarySearchFunc(r.queue, before, byTurn)
+	if listed && r.free(&r.queue[at]) {
+		return r.queue[at+1:], nil
+	}
+	r.queue, err = r.cfg.Store.Windows(ctx, r.cfg.Lane)
+	slices.SortFunc(r.queue, byTurn)
+	at, _ = slices.BinarySearchFunc(r.queue, before, byTurn)
+	return r.queue[at:], err
+}
+
+func byTurn(a, b sdk.RecoveryWindow) int {
+	return cmp.Or(cmp.Compare(a.Fence, b.Fence), cmp.Compare(a.ID, b.ID))
+}
+
+// free reports whether a window was open, or its lease over, when it was listed.
+func (r *Worker) free(w *sdk.RecoveryWindow) bool {
+	if w.State != sdk.WindowClaimed {
+		return w.State == sdk.WindowOpen
+	}
+	seen, watched := r.watched[w.ID]
+	return w.Lease == 0 || watched && seen.version == w.LeaseVersion && time.Since(seen.since) >= r.cfg.LeaseTTL
+}
+
+// records estimates how many a window has.
+func (r *Worker) records(w *sdk.RecoveryWindow) float64 {
+	return float64(w.Next-w.From) / cmp.Or(r.spread[w.Stream], r.lastSpread, 1)
+}
