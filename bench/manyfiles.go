@@ -12,7 +12,8 @@ import (
 )
 
 const (
-	manyFilesRow = "growth-files"
+	manyFilesRow    = "growth-files"
+	rebuildFilesRow = "growth-rebuild"
 	// The smaller run has a file for every rowsForAFile of ROWS.
 	rowsForAFile = 500
 	linesPerFile = 10
@@ -31,7 +32,10 @@ const manyFilesText = `pipeline "bench" {
       follow  = false
     }
   }
-  sink "postgres" "table" {
+%s}
+`
+
+const manyFilesTable = `  sink "postgres" "table" {
     role    = %q
     durable = true
     config {
@@ -39,12 +43,13 @@ const manyFilesText = `pipeline "bench" {
       table = %q
     }
   }
-  sink "parquet" "lake" {
+`
+
+const manyFilesLake = `  sink "parquet" "lake" {
     role    = %q
     durable = true
     config { dir = %q }
   }
-}
 `
 
 func (h *harness) manyFilesPair(ctx context.Context, c benchCase, swap bool) (sample, error) {
@@ -69,19 +74,26 @@ func filesRun(gate string, size int64) string {
 }
 
 // runOverFiles returns the seconds of a whole run, and those of the CPU that twg and the
-// server took for it.
+// server took for it. To measure rebuilding, an earlier run fills the gating sink alone.
 func (h *harness) runOverFiles(ctx context.Context, c benchCase, gate string, files int64) (took, cpu float64, err error) {
 	t, err := h.prepare(ctx, twg, h.place(c))
 	if err != nil {
 		return 0, 0, err
 	}
 	defer os.RemoveAll(t.dir)
-	pipeline, err := h.writeLogs(t, gate, files)
+	limited, cancel := context.WithTimeout(ctx, patience(files*rowsForAFile))
+	defer cancel()
+	err = writeLogs(t, files)
+	if err == nil && c.scenario == rebuildFilesRow {
+		err = h.fillAlone(limited, t, gate)
+	}
 	if err != nil {
 		return 0, 0, err
 	}
-	limited, cancel := context.WithTimeout(ctx, patience(files*rowsForAFile))
-	defer cancel()
+	pipeline, err := h.writeLogsPipeline(t, gate, gates...)
+	if err != nil {
+		return 0, 0, err
+	}
 	began := time.Now()
 	_, watch, err := h.watch(h.twg(limited, "run", "--until-caught-up", "--json", pipeline), roleHost, nil)
 	if err != nil {
@@ -94,19 +106,37 @@ func (h *harness) runOverFiles(ctx context.Context, c benchCase, gate string, fi
 	return ended.Sub(began).Seconds(), max(cpu, 1.0/ticksPerSecond), h.verifyLogs(ctx, t, files*linesPerFile)
 }
 
-// writeLogs writes the files, and returns the name of the pipeline's.
-func (h *harness) writeLogs(t task, gate string, files int64) (string, error) {
-	logs, pipeline := filepath.Join(t.dir, "logs"), filepath.Join(t.dir, "bench.hcl")
-	err := os.Mkdir(logs, 0o755)
+func logsDir(t task) string { return filepath.Join(t.dir, "logs") }
+
+func writeLogs(t task, files int64) error {
+	err := os.Mkdir(logsDir(t), 0o755)
 	for i := int64(0); i < files && err == nil; i++ {
-		err = os.WriteFile(filepath.Join(logs, fmt.Sprint(i, ".log")), []byte(strings.Repeat(fmt.Sprintln("a line of file", i), linesPerFile)), 0o644)
+		err = os.WriteFile(filepath.Join(logsDir(t), fmt.Sprint(i, ".log")), []byte(strings.Repeat(fmt.Sprintln("a line of file", i), linesPerFile)), 0o644)
 	}
-	if err != nil {
-		return "", err
+	return err
+}
+
+// writeLogsPipeline returns the name of a pipeline file with the given sinks.
+func (h *harness) writeLogsPipeline(t task, gate string, sinks ...string) (string, error) {
+	var blocks string
+	for _, sink := range sinks {
+		role := map[bool]string{true: "primary-raw", false: "secondary"}[sink == gate]
+		if sink == postgresSink {
+			blocks += fmt.Sprintf(manyFilesTable, role, h.database.dsn(), tableName)
+		} else {
+			blocks += fmt.Sprintf(manyFilesLake, role, lakeDir(t, "lake"))
+		}
 	}
-	role := map[bool]string{true: "primary-raw", false: "secondary"}
-	text := fmt.Sprintf(manyFilesText, logs, role[gate == postgresSink], h.database.dsn(), tableName, role[gate == parquetSink], lakeDir(t, "lake"))
-	return pipeline, os.WriteFile(pipeline, []byte(text), 0o644)
+	pipeline := filepath.Join(t.dir, "bench.hcl")
+	return pipeline, os.WriteFile(pipeline, fmt.Appendf(nil, manyFilesText, logsDir(t), blocks), 0o644)
+}
+
+func (h *harness) fillAlone(ctx context.Context, t task, gate string) error {
+	pipeline, err := h.writeLogsPipeline(t, gate, gate)
+	if err == nil {
+		_, _, err = h.watch(h.twg(ctx, "run", "--until-caught-up", "--json", pipeline), roleHost, nil)
+	}
+	return err
 }
 
 // verifyLogs checks that both sinks have each line once.

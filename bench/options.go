@@ -46,6 +46,7 @@ var allCases = []benchCase{
 	{latencyRow, "plain", "none", postgresSink, latencyRow},
 	{growthRow, "plain", "none", postgresSink, growthRow},
 	{manyFilesRow, "plain", "none", postgresSink, manyFilesRow},
+	{rebuildFilesRow, "plain", "none", postgresSink, rebuildFilesRow},
 	{rawFirstRow, "plain", "none", postgresSink, rawFirstRow},
 	{deadRow, "plain", "none", postgresSink, deadRow},
 	{recoveryRow, "plain", "none", postgresSink, recoveryRow},

@@ -86,7 +86,7 @@ func (h *harness) measureScenario(ctx context.Context, c benchCase) (scenario, e
 		run, conclude = h.latencyPair, concludeLatency
 	case growthRow:
 		run, conclude = h.growthPair, concludeGrowth
-	case manyFilesRow:
+	case manyFilesRow, rebuildFilesRow:
 		run, conclude = h.manyFilesPair, concludeManyFiles
 	case flowRow:
 		run, conclude = h.flowPair, concludeFlow
