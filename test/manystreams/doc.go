@@ -1,0 +1,3 @@
+// Package manystreams tests, with real processes, that secondaries are rebuilt from
+// thousands of small streams.
+package manystreams
