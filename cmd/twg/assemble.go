@@ -36,7 +36,7 @@ func (r *run) prepare(ctx context.Context, l launcher, p *checkedPipeline, giveU
 		return nil, err
 	}
 	return &pipelineRun{checkedPipeline: p, pipe: pipeline.New(cfg), startup: start, processes: processesOf(p, &cfg, sinks.holder),
-		typed: sinks, drift: newDrift(p, r.secrets), listRefused: cfg.Command("refused", "list")}, nil
+		typed: sinks, drift: newDrift(p, r.secrets), command: cfg.Command}, nil
 }
 
 func (r *run) maxRefusedPercent(p *checkedPipeline) float64 {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/twg-io/twg/host/pipeline"
@@ -28,7 +29,9 @@ func laneLine(s pipeline.SecondaryStatus) string {
 		say(live.Unanswered, "not answered")
 	}
 	say(s.Live.SetAside+s.Backlog.SetAside, "set aside")
-	say(s.Backlog.Rebuilt, "rebuilt")
+	if n := s.Backlog.Rebuilt; n > 0 { // of files, these are bytes
+		parts = append(parts, groupedCount(n, "position")+" rebuilt")
+	}
 	say(s.Backlog.Positions, "to rebuild")
 	if s.Live.Name == "" { // a host that only recovers: others deliver that, or nobody
 		say(s.Backlog.Live, "above the live floor, left to hosts that ingest")
@@ -38,6 +41,13 @@ func laneLine(s pipeline.SecondaryStatus) string {
 		parts = append(parts, "nothing to rebuild")
 	}
 	return s.Name + ": " + strings.Join(parts, ", ")
+}
+
+// orphanLine is for the end of a run that has caught up: what is still above the live floor
+// then is another host's, or nobody's.
+func orphanLine(s pipeline.SecondaryStatus, command string) string {
+	return fmt.Sprintf("%s still lacks %s of streams that this run did not have; if no other host has them, run: %s",
+		s.Name, groupedCount(s.Backlog.Live, "position"), command)
 }
 
 // laneSummary is what run --json says about a secondary.
@@ -52,9 +62,10 @@ type laneSummary struct {
 	Unanswered int64 `json:"unanswered"`
 	// Rejected are rows that the sink refused for good, live or rebuilt.
 	Rejected int64 `json:"rejected"`
-	// Rebuilt, Missing and Lost are positions, as recovery saw them last.
+	// Rebuilt, Missing, Live and Lost are positions, as recovery saw them last.
 	Rebuilt int64    `json:"rebuilt"`
 	Missing int64    `json:"missing"`
+	Live    int64    `json:"live"`
 	Lost    int64    `json:"lost"`
 	Targets []string `json:"targets"`
 }
@@ -62,6 +73,6 @@ type laneSummary struct {
 func newLaneSummary(s pipeline.SecondaryStatus, targets []string) laneSummary {
 	return laneSummary{
 		Name: s.Name, Delivered: s.Live.Delivered, Shed: s.Live.ShedRows, GivenUp: s.Live.GivenUp, Unanswered: s.Live.Unanswered, Rejected: s.Live.SetAside + s.Backlog.SetAside,
-		Rebuilt: s.Backlog.Rebuilt, Missing: s.Backlog.Positions, Lost: s.Backlog.Unrecoverable, Targets: targets,
+		Rebuilt: s.Backlog.Rebuilt, Missing: s.Backlog.Positions, Live: s.Backlog.Live, Lost: s.Backlog.Unrecoverable, Targets: targets,
 	}
 }

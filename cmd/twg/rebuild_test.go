@@ -118,7 +118,7 @@ func replacedDisk(t *testing.T, expect func(want string, args ...string)) {
 	for _, role := range []string{"both", "recovery"} {
 		empty(t)
 		t.Setenv("TWG_ROLE", role)
-		expect("1,707 rebuilt", "run", "--until-caught-up")
+		expect("1,707 positions rebuilt", "run", "--until-caught-up")
 		checkEqualRows(t)
 	}
 }

@@ -79,8 +79,8 @@ type pipelineRun struct {
 	processes []pluginProcess
 	typed     typedSinks
 	drift     *drift
-	// listRefused is the command that lists its refused records.
-	listRefused string
+	// command spells a twg command for this pipeline.
+	command func(args ...string) string
 }
 
 // all runs every pipeline until ctx ends, all have caught up, or one fails,

@@ -50,6 +50,9 @@ func (r *run) summary() summary {
 		for _, lane := range status.Secondaries {
 			one.Secondaries = append(one.Secondaries, newLaneSummary(lane, r.targetsOf(p, lane.Name)))
 			one.lines = append(one.lines, "secondary sink "+laneLine(lane))
+			if r.UntilCaughtUp && p.source != nil && lane.Backlog.Live > 0 {
+				one.lines = append(one.lines, orphanLine(lane, p.command("recover", "--sink", lane.Name, "--orphans")))
+			}
 		}
 		one.addTables(p)
 		if p.err != nil {
@@ -67,7 +70,7 @@ func (s *pipelineSummary) addTables(p *pipelineRun) {
 	s.Tables, s.Contracts = p.typed.view(), p.drift.view()
 	s.lines = append(s.lines, outcomeLines(s.Tables)...)
 	if totalRefused(s.Tables) > 0 && slices.ContainsFunc(p.sinks, listsRefused) {
-		s.lines = append(s.lines, "see what was refused: "+p.listRefused)
+		s.lines = append(s.lines, "see what was refused: "+p.command("refused", "list"))
 	}
 	s.lines = append(s.lines, driftLines(s.Contracts)...)
 }

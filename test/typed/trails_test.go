@@ -55,7 +55,7 @@ func skippedThenRehydrated(w *world) {
 	w.order(good, inPounds, broken)
 	f := w.lanes().edit(`"16MiB"`, `"1KiB"`).edit(`role = "audit"`, "role = \"audit\"\nbuffer = \"1KiB\"").set(`recovery { quarantine = "skip" }`)
 	f.says("plan", "twg recover --rehydrate")
-	out := f.says("run --until-caught-up", "the quarantine cannot keep up", "3 shed", "3 rebuilt")
+	out := f.says("run --until-caught-up", "the quarantine cannot keep up", "3 shed", "3 positions rebuilt")
 	if n := strings.Count(out, "the quarantine cannot keep up"); n != 1 {
 		w.t.Errorf("it was said %d times", n)
 	}
