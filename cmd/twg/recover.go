@@ -42,8 +42,8 @@ type recoverParts struct {
 	lane            string
 	raw             sdk.Replayer
 	store           sdk.RecoveryStore
-	bulk            sdk.BulkStore // may be nil
-	sink            sdk.Sink      // the secondary, in a process of its own
+	rawCaps         sdk.Capabilities
+	sink            sdk.Sink // the secondary, in a process of its own
 	caps            sdk.Capabilities
 	tables          *typed.Tables // nil: the sink is raw
 	attempts        int
@@ -201,7 +201,7 @@ func (c *recoverCmd) parts(ctx context.Context, f *storeFile, p *checkedPipeline
 	}
 	cfg := pipelineConfig(p)
 	return recoverParts{
-		pipeline: p.Name, owner: cfg.Owner, lane: s.Name, raw: store.(sdk.Replayer), store: store, bulk: sdk.BulkOf(store, p.gate().plugin.caps), sink: sink, caps: s.plugin.caps,
+		pipeline: p.Name, owner: cfg.Owner, lane: s.Name, raw: store.(sdk.Replayer), store: store, rawCaps: p.gate().plugin.caps, sink: sink, caps: s.plugin.caps,
 		attempts: s.Attempts, recovery: p.Recovery, limits: cfg.Limits, log: log, secrets: f.config.Secrets,
 	}, nil
 }

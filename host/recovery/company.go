@@ -3,6 +3,7 @@ package recovery
 import (
 	"cmp"
 	"context"
+	"math"
 	"slices"
 	"time"
 
@@ -21,12 +22,11 @@ func (r *Worker) groupSize(w *sdk.RecoveryWindow) int {
 	return max(maxGroup>>(4*r.strikes[w.ID]), 1)
 }
 
-// withCompany claims further windows, until all together have about WindowRows records.
-// It does so only after a claim that went well: during an outage, every group would
-// fail.
+// withCompany claims further windows, as many as there is room for. It does so only
+// after a claim that went well: during an outage, every group would fail.
 func (r *Worker) withCompany(ctx context.Context, first *sdk.RecoveryWindow) []sdk.RecoveryWindow {
 	alone := []sdk.RecoveryWindow{*first}
-	if r.cfg.Bulk == nil || !r.steady || r.groupSize(first) == 1 || r.records(first) >= float64(r.cfg.WindowRows) {
+	if r.cfg.Bulk == nil || !r.steady || r.groupSize(first) == 1 || r.roomBeside(first) <= 0 {
 		return alone
 	}
 	more, err := r.claimCompany(ctx, first)
@@ -55,7 +55,7 @@ func (r *Worker) claimCompany(ctx context.Context, first *sdk.RecoveryWindow) ([
 // choose takes windows from the front of the queue: one of each stream, and only those
 // that have had as many claims and as much trouble as first.
 func (r *Worker) choose(first *sdk.RecoveryWindow, queue []sdk.RecoveryWindow) (out []*sdk.RecoveryWindow) {
-	size, room := r.groupSize(first), float64(r.cfg.WindowRows)-r.records(first)
+	size, room := r.groupSize(first), r.roomBeside(first)
 	streams := map[sdk.Stream]bool{first.Stream: true}
 	for i := 0; i < len(queue) && queue[i].Fence == first.Fence-1 && len(streams) < size; i++ {
 		w := &queue[i]
@@ -96,6 +96,15 @@ func (r *Worker) free(w *sdk.RecoveryWindow) bool {
 	}
 	seen, watched := r.watched[w.ID]
 	return w.Lease == 0 || watched && seen.version == w.LeaseVersion && time.Since(seen.since) >= r.cfg.LeaseTTL
+}
+
+// roomBeside is how many more records w's group may have. As a rule a group is no larger
+// than a window, which leaves work for other hosts. But every group reads its files anew.
+func (r *Worker) roomBeside(w *sdk.RecoveryWindow) float64 {
+	if r.cfg.RawInFiles {
+		return math.Inf(1)
+	}
+	return float64(r.cfg.WindowRows) - r.records(w)
 }
 
 // records estimates how many a window has.

@@ -17,6 +17,9 @@ type Config struct {
 	Store    sdk.RecoveryStore
 	// Bulk, if set, lets small windows be rebuilt together: see group.go.
 	Bulk sdk.BulkStore
+	// RawInFiles means that raw's streams share files, which a replay reads whole. Large
+	// windows are then rebuilt together too.
+	RawInFiles bool
 	// Sink is the secondary, in a process of its own.
 	Sink sdk.Sink
 	// DurableFlush means that writes count only once the sink reports them flushed.

@@ -23,6 +23,7 @@ type delivery struct {
 
 	// send, if set, is called instead of sendParts. It may return errInterrupted.
 	send        func(ctx context.Context, b *sdk.Batch, parts []*part) error
+	late        bool // a group ran out of time
 	begun       bool // something was sent
 	tookRecords bool // the sink confirmed a record, not just empty positions
 }

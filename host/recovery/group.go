@@ -10,22 +10,27 @@ import (
 	"github.com/twg-io/twg/sdk/coverage"
 )
 
-// Small windows of different streams are rebuilt as a group, with the calls and the
-// flush that one would take. A group handles no trouble: it gives back what it did not
+// Windows of different streams may be rebuilt as a group, with the calls and the flush
+// that one would take. A group handles no trouble: it gives back what it did not
 // finish, and the next group of those windows is smaller (see company.go). Searching
 // and waiting are left to windows that are alone.
 
 // rebuildGroup delivers what the windows lack, and ends all their leases.
 func (r *Worker) rebuildGroup(ctx context.Context, ws []sdk.RecoveryWindow) error {
-	for _, w := range ws {
-		r.strikes[w.ID]++ // forgotten with the window
-	}
 	d := r.newDelivery(time.Now().Add(r.cfg.WindowDuration))
 	err := r.underLease(ctx, ws, func(ctx context.Context) error { return r.deliverGroup(ctx, d, ws) })
 	if errors.Is(err, errLeaseLost) { // of one window; the others are given back
 		err = nil
 	}
-	return errors.Join(err, r.completeGroup(ctx, d, ws))
+	err = errors.Join(err, r.completeGroup(ctx, d, ws))
+	if d.late && err == nil {
+		r.steady = true
+		return nil
+	}
+	for _, w := range ws {
+		r.strikes[w.ID]++ // those of finished windows are forgotten with them
+	}
+	return err
 }
 
 func (r *Worker) deliverGroup(ctx context.Context, d *delivery, ws []sdk.RecoveryWindow) error {
@@ -40,12 +45,7 @@ func (r *Worker) deliverGroup(ctx context.Context, d *delivery, ws []sdk.Recover
 	if d.tookRecords {
 		r.searcher.health.noteSuccess()
 	}
-	if errors.Is(err, errOutOfTime) {
-		for _, w := range ws {
-			r.strikes[w.ID]--
-		}
-	}
-	if errors.Is(err, errOutOfTime) || errors.Is(err, errRefused) {
+	if d.late = errors.Is(err, errOutOfTime); d.late || errors.Is(err, errRefused) {
 		return nil
 	}
 	if err != nil && d.sessionDied(ctx, err) {

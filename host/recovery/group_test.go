@@ -76,6 +76,18 @@ func TestSmallWindowsAreRebuiltTogether(t *testing.T) {
 	}
 }
 
+func TestLargeWindowsGoTogetherIfRawHasFiles(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		store := newTable(10, 300)
+		w, m := newWorker(t, store, durable)
+		w.cfg.RawInFiles = true
+		rebuildAll(t, w)
+		if wantOnce(t, store, 3000, m); !slices.Equal(store.groups, []int{10, 10, 9}) {
+			t.Errorf("groups of %v", store.groups)
+		}
+	})
+}
+
 func TestADeadlyRecordInAGroupIsSetAside(t *testing.T) {
 	for _, stream := range []int{1, 700, 1499} {
 		synctest.Test(t, func(t *testing.T) {
@@ -141,7 +153,7 @@ func TestAGroupThatRunsOutOfTimeGoesOnAsOne(t *testing.T) {
 		w, m := groupWorker(t, store, func(*sdk.Span) sdk.OutcomeKind { time.Sleep(time.Second); return sdk.Durable })
 		w.cfg.WindowDuration = 99500 * time.Millisecond
 		rebuildAll(t, w)
-		if wantOnce(t, store, 5000, m); !slices.Equal(store.groups, []int{499, 398, 297, 196, 95}) {
+		if wantOnce(t, store, 5000, m); !slices.Equal(store.groups, []int{499, 399, 299, 199, 99}) {
 			t.Errorf("groups of %v", store.groups)
 		}
 	})
