@@ -13,13 +13,12 @@ import (
 // maxGroup is the most windows in a group.
 const maxGroup = 1024
 
-// groupSize is a sixteenth for each group in which a window was not finished, so that
-// one which makes them fail is alone after the third.
+// groupSize is the most windows that a group with w may have.
 func (r *Worker) groupSize(w *sdk.RecoveryWindow) int {
 	if r.searcher.searches[w.ID] != nil || r.blocked(w.Stream) {
 		return 1
 	}
-	return max(maxGroup>>(4*r.strikes[w.ID]), 1)
+	return cmp.Or(r.smaller[w.ID], maxGroup)
 }
 
 // withCompany claims further windows, as many as there is room for. It does so only

@@ -22,6 +22,8 @@ type Config struct {
 	RawInFiles bool
 	// Sink is the secondary, in a process of its own.
 	Sink sdk.Sink
+	// SinkInFiles means that it answers only when a file is complete, so each flush makes one.
+	SinkInFiles bool
 	// DurableFlush means that writes count only once the sink reports them flushed.
 	DurableFlush bool
 	// OwnCoverage means that the sink tracks its own coverage, so it is also sent

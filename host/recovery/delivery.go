@@ -19,6 +19,7 @@ type delivery struct {
 	legs       []*leg
 	byStream   map[sdk.Stream]*leg
 	deadline   time.Time
+	attempts   int       // how often a refused batch is sent
 	recordedAt time.Time // when coverage was last recorded
 
 	// send, if set, is called instead of sendParts. It may return errInterrupted.
@@ -44,7 +45,7 @@ type leg struct {
 }
 
 func (r *Worker) newDelivery(deadline time.Time) *delivery {
-	return &delivery{r: r, byStream: map[sdk.Stream]*leg{}, deadline: deadline, recordedAt: time.Now()}
+	return &delivery{r: r, byStream: map[sdk.Stream]*leg{}, deadline: deadline, attempts: r.cfg.Attempts, recordedAt: time.Now()}
 }
 
 func (d *delivery) add(w *sdk.RecoveryWindow, todo []coverage.Interval) *leg {
@@ -75,9 +76,9 @@ func (d *delivery) run(ctx context.Context) error {
 	defer cancel()
 	err = d.finish(recording)
 	switch {
-	case errors.Is(replayErr, errRefused):
+	case errors.Is(replayErr, errRefused) && len(d.legs) == 1:
 		r.log.Warn("the secondary is refusing rebuilt records for now; the rest of the window waits", "stream", w.Stream.String(), "from", w.From, "next", w.Next,
-			"windows", len(d.legs), "attempts", r.cfg.Attempts)
+			"attempts", d.attempts)
 	case replayErr != nil && !errors.Is(replayErr, errOutOfTime) && !errors.Is(replayErr, errInterrupted):
 		return errors.Join(replayErr, err)
 	}
@@ -103,6 +104,9 @@ func (d *delivery) replay(ctx context.Context) error {
 	defer cancel()
 	cutShort := d.readAll(ctx)
 	if cutShort != nil && !errors.Is(cutShort, errOutOfTime) && !errors.Is(cutShort, errRefused) {
+		if len(d.legs) > 1 && !d.ses.dead() && ctx.Err() == nil { // raw has failed, and what was sent is good
+			_ = d.ses.awaitReceipts(ctx, 0)
+		}
 		return cutShort
 	}
 	if d.r.cfg.OwnCoverage {

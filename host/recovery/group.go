@@ -15,22 +15,32 @@ import (
 // finish, and the next group of those windows is smaller (see company.go). Searching
 // and waiting are left to windows that are alone.
 
-// rebuildGroup delivers what the windows lack, and ends all their leases.
-func (r *Worker) rebuildGroup(ctx context.Context, ws []sdk.RecoveryWindow) error {
+// groupAttempts is how often a group sends a refused batch. A typed sink may need the
+// second to get the payloads.
+const groupAttempts = 2
+
+// groupBatches bounds a group's unanswered batches. A graceful stop waits for them, and
+// each may cost the sink as much as creating a table.
+const groupBatches = 128
+
+// rebuildGroup delivers what the windows lack, and ends all their leases. It only logs a
+// failure: the window at fault reports it once it is alone.
+func (r *Worker) rebuildGroup(ctx context.Context, ws []sdk.RecoveryWindow) {
 	d := r.newDelivery(time.Now().Add(r.cfg.WindowDuration))
+	d.attempts = min(d.attempts, groupAttempts)
 	err := r.underLease(ctx, ws, func(ctx context.Context) error { return r.deliverGroup(ctx, d, ws) })
-	if errors.Is(err, errLeaseLost) { // of one window; the others are given back
-		err = nil
-	}
-	err = errors.Join(err, r.completeGroup(ctx, d, ws))
-	if d.late && err == nil {
+	left, completeErr := r.completeGroup(ctx, d, ws)
+	if d.late && completeErr == nil {
 		r.steady = true
-		return nil
+		return
 	}
-	for _, w := range ws {
-		r.strikes[w.ID]++ // those of finished windows are forgotten with them
+	for _, w := range left {
+		r.smaller[w.ID] = max(len(left)/16, 1)
 	}
-	return err
+	if err = errors.Join(err, completeErr); err != nil && ctx.Err() == nil {
+		r.checkedAt = time.Time{}
+		r.log.Warn("windows could not be rebuilt together; going on with fewer", "windows", len(ws), "left", len(left), "error", err)
+	}
 }
 
 func (r *Worker) deliverGroup(ctx context.Context, d *delivery, ws []sdk.RecoveryWindow) error {
@@ -45,7 +55,7 @@ func (r *Worker) deliverGroup(ctx context.Context, d *delivery, ws []sdk.Recover
 	if d.tookRecords {
 		r.searcher.health.noteSuccess()
 	}
-	if d.late = errors.Is(err, errOutOfTime); d.late || errors.Is(err, errRefused) {
+	if d.late = errors.Is(err, errOutOfTime); d.late {
 		return nil
 	}
 	if err != nil && d.sessionDied(ctx, err) {
@@ -68,20 +78,25 @@ func (d *delivery) load(ctx context.Context, ws []sdk.RecoveryWindow, known []Kn
 	return nil
 }
 
-// completeGroup reopens what is left of the windows, even without progress.
-func (r *Worker) completeGroup(ctx context.Context, d *delivery, ws []sdk.RecoveryWindow) error {
+// completeGroup reopens what is left of the windows, even without progress, and returns
+// those that are not finished.
+func (r *Worker) completeGroup(ctx context.Context, d *delivery, ws []sdk.RecoveryWindow) (unfinished []sdk.RecoveryWindow, _ error) {
 	known, err := r.readCoverageOf(ctx, ws...)
 	if err != nil {
-		return err
+		return ws, err
 	}
-	completions, finished := make([]sdk.WindowCompletion, len(ws)), true
-	for i := range ws {
+	completions := make([]sdk.WindowCompletion, len(ws))
+	for i, w := range ws {
 		var left []coverage.Interval
-		completions[i], left = known[i].completion(&ws[i], d.refused(&known[i]))
-		finished = finished && len(left) == 0
+		if completions[i], left = known[i].completion(&w, d.refused(&known[i])); len(left) > 0 {
+			unfinished = append(unfinished, w)
+		}
 	}
 	faultpoint.Hit("complete")
-	return r.completed(r.cfg.Bulk.CompleteWindows(ctx, completions), finished, ws...)
+	if err := r.completed(r.cfg.Bulk.CompleteWindows(ctx, completions), len(unfinished) == 0, ws...); err != nil {
+		return ws, err
+	}
+	return unfinished, nil
 }
 
 // refused returns the positions of k's stream that a retry need not send again.

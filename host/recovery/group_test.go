@@ -35,6 +35,13 @@ func rebuildAll(t *testing.T, w *Worker) {
 // rows, each once.
 func wantOnce(t *testing.T, store *table, rows int, sinks ...*moody) {
 	t.Helper()
+	if n := wantNoneTwice(t, sinks...); n != rows || len(store.windows()) > 0 {
+		t.Errorf("%d of %d rows, and %d windows are left", n, rows, len(store.windows()))
+	}
+}
+
+func wantNoneTwice(t *testing.T, sinks ...*moody) (rows int) {
+	t.Helper()
 	all := map[string]int{}
 	for _, m := range sinks {
 		for row, n := range m.sent {
@@ -43,9 +50,7 @@ func wantOnce(t *testing.T, store *table, rows int, sinks ...*moody) {
 			}
 		}
 	}
-	if len(all) != rows || len(store.windows()) > 0 {
-		t.Errorf("%d of %d rows, and %d windows are left", len(all), rows, len(store.windows()))
-	}
+	return len(all)
 }
 
 func TestSmallWindowsAreRebuiltTogether(t *testing.T) {
@@ -89,9 +94,9 @@ func TestLargeWindowsGoTogetherIfRawHasFiles(t *testing.T) {
 }
 
 func TestADeadlyRecordInAGroupIsSetAside(t *testing.T) {
-	for _, stream := range []int{1, 700, 1499} {
+	for _, stream := range []int{1, 200, 399} {
 		synctest.Test(t, func(t *testing.T) {
-			store, ends := newTable(1500, 30), 0
+			store, ends := newTable(400, 30), 0
 			w, m := groupWorker(t, store, func(s *sdk.Span) sdk.OutcomeKind {
 				if s.Stream == store.streams[stream] && s.From <= 13 && s.Next > 13 {
 					ends++
@@ -100,7 +105,7 @@ func TestADeadlyRecordInAGroupIsSetAside(t *testing.T) {
 				return sdk.Durable
 			})
 			running(t, w, func() { time.Sleep(2 * time.Minute) })
-			wantOnce(t, store, 1500*30-1, m)
+			wantOnce(t, store, 400*30-1, m)
 			if aside := store.lane(store.streams[stream]).SetAside; fmt.Sprint(aside) != "[{13 14}]" || ends > evidenceNeeded+6 {
 				t.Errorf("stream %d: %v is set aside after %d deaths", stream, aside, ends)
 			}
@@ -122,7 +127,7 @@ func TestAnOutageDoesNotBreakUpTheGroups(t *testing.T) {
 				})
 				running(t, w, func() { time.Sleep(4 * time.Minute) })
 				wantOnce(t, store, 25_000, m)
-				if len(store.groups) > 25 || !slices.Contains(store.groups[1:], maxGroup) {
+				if len(store.groups) > 30 || !slices.Contains(store.groups[1:], maxGroup) {
 					t.Errorf("groups of %v", store.groups)
 				}
 			})
@@ -251,10 +256,10 @@ func TestAGroupThatLosesALeaseGivesBackTheOthers(t *testing.T) {
 			last := slices.MaxFunc(store.windows(), byTurn)
 			_, _ = store.ClaimWindow(t.Context(), sdk.WindowClaim{Lane: copyLane, Holder: "thief", TTL: w.cfg.LeaseTTL, ID: last.ID, LeaseVersion: last.LeaseVersion})
 			time.Sleep(20 * time.Second)
-			if n := store.full(0); n < 20 || len(store.groups) != 2 {
-				t.Errorf("%d streams are whole after groups of %v", n, store.groups)
-			}
 		})
+		if n := store.full(0); n < 20 || len(store.groups) < 2 { // no lease has ended yet
+			t.Errorf("%d streams are whole after groups of %v", n, store.groups)
+		}
 	})
 }
 

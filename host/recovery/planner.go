@@ -74,7 +74,7 @@ func (r *Worker) forget(known []Known) {
 		}
 	}
 	maps.DeleteFunc(r.searcher.searches, func(id uint64, _ *search) bool { return !there[id] })
-	maps.DeleteFunc(r.strikes, func(id uint64, _ int) bool { return !there[id] })
+	maps.DeleteFunc(r.smaller, func(id uint64, _ int) bool { return !there[id] })
 }
 
 // Positions are not always records: in a file they are bytes, and a compacted log

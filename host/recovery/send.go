@@ -93,6 +93,11 @@ func (d *delivery) sendParts(ctx context.Context, b *sdk.Batch, parts []*part) e
 }
 
 func (d *delivery) sendPart(ctx context.Context, p *part) error {
+	if len(d.legs) > 1 && !d.r.cfg.SinkInFiles {
+		if err := d.ses.awaitFewer(ctx, groupBatches); err != nil {
+			return err
+		}
+	}
 	d.begun = true
 	d.byStream[p.span.Stream].sent.AddHeld(coverage.Interval{From: p.span.From, Next: p.span.Next})
 	return d.ses.send(ctx, p)
@@ -129,7 +134,7 @@ func (d *delivery) drain(ctx context.Context) error {
 		if len(refused) == 0 {
 			return nil
 		}
-		if attempt >= d.r.cfg.Attempts || slices.ContainsFunc(refused, func(p *part) bool { return d.r.blocked(p.span.Stream) }) {
+		if attempt >= d.attempts || slices.ContainsFunc(refused, func(p *part) bool { return d.r.blocked(p.span.Stream) }) {
 			return errRefused
 		}
 		if !sinksession.Pause(ctx, backoff.Delay(attempt)) {

@@ -137,6 +137,22 @@ func (s *session) dead() bool {
 // awaitReceipts flushes and waits until at most bytes are unanswered. With zero it
 // also waits for the flush to complete.
 func (s *session) awaitReceipts(ctx context.Context, bytes int64) error {
+	return s.flushUntil(ctx, func() bool { return s.bytes <= bytes && (bytes > 0 || len(s.open)+len(s.written) == 0) })
+}
+
+// awaitFewer waits, if so many batches are unanswered, until it is half of them.
+func (s *session) awaitFewer(ctx context.Context, batches int) error {
+	s.mu.Lock()
+	room := len(s.open) < batches
+	s.mu.Unlock()
+	if room {
+		return nil
+	}
+	return s.flushUntil(ctx, func() bool { return len(s.open) <= batches/2 })
+}
+
+// flushUntil flushes and waits for a condition, which it tests under s.mu.
+func (s *session) flushUntil(ctx context.Context, reached func() bool) error {
 	if f, ok := s.w.(sdk.Flusher); ok {
 		if err := s.failOnError(ctx, f.Flush(ctx, s.seq)); err != nil {
 			return fmt.Errorf("flush: %w", err)
@@ -144,7 +160,7 @@ func (s *session) awaitReceipts(ctx context.Context, bytes int64) error {
 	}
 	for {
 		s.mu.Lock()
-		done, err := s.bytes <= bytes && (bytes > 0 || len(s.open)+len(s.written) == 0), s.err
+		done, err := reached(), s.err
 		s.mu.Unlock()
 		if err != nil || done {
 			return err

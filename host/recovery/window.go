@@ -17,10 +17,9 @@ func (r *Worker) rebuildLeased(ctx context.Context, ws []sdk.RecoveryWindow) (er
 		r.claimed[w.ID] = w.Fence
 	}
 	w := &ws[0]
-	switch {
-	case len(ws) > 1:
-		err = r.rebuildGroup(ctx, ws)
-	case !r.blocked(w.Stream):
+	if len(ws) > 1 {
+		r.rebuildGroup(ctx, ws)
+	} else if !r.blocked(w.Stream) {
 		err = r.underLease(ctx, ws, func(ctx context.Context) error { return r.rebuild(ctx, w) })
 	}
 	if errors.Is(err, errLeaseLost) || sdk.KindOf(err) == sdk.KindFenced {
@@ -28,17 +27,9 @@ func (r *Worker) rebuildLeased(ctx context.Context, ws []sdk.RecoveryWindow) (er
 		return nil
 	}
 	if err != nil {
-		return fmt.Errorf("rebuild %s: %w", describe(ws), err)
+		return fmt.Errorf("rebuild [%d,%d) of %s: %w", w.From, w.Next, w.Stream, err)
 	}
 	return nil
-}
-
-func describe(ws []sdk.RecoveryWindow) string {
-	plain := make([]sdk.Window, len(ws))
-	for i, w := range ws {
-		plain[i] = w.Window
-	}
-	return sdk.DescribeWindows(plain)
 }
 
 func (r *Worker) blocked(s sdk.Stream) bool { return r.cfg.Blocked != nil && r.cfg.Blocked(s) }

@@ -29,10 +29,12 @@ type Worker struct {
 	// lastSpread that of the latest delivery.
 	spread     map[sdk.Stream]float64
 	lastSpread float64
-	strikes    map[uint64]int       // by window id: the groups that did not finish it although they had time
-	steady     bool                 // the latest claim finished its windows
-	queue      []sdk.RecoveryWindow // the lane's windows in the order of their turns, as last listed
-	searcher   *searcher
+	// smaller is, by window id, a sixteenth of what its last group left unfinished. A window
+	// that makes groups fail is alone after three at most.
+	smaller  map[uint64]int
+	steady   bool                 // the latest claim finished its windows
+	queue    []sdk.RecoveryWindow // the lane's windows in the order of their turns, as last listed
+	searcher *searcher
 
 	mu      sync.Mutex
 	backlog Backlog
@@ -48,7 +50,7 @@ func New(cfg Config) *Worker {
 	r := &Worker{
 		cfg: cfg, log: cfg.Logger.With("sink", cfg.Lane),
 		lastSession: sinksession.RandomID(), run: sinksession.RandomID(),
-		watched: map[uint64]watchedLease{}, claimed: map[uint64]uint64{}, strikes: map[uint64]int{},
+		watched: map[uint64]watchedLease{}, claimed: map[uint64]uint64{}, smaller: map[uint64]int{},
 		lost: map[sdk.Stream]*coverage.Set{}, toRetry: map[sdk.Stream]*coverage.Set{}, spread: map[sdk.Stream]float64{},
 	}
 	r.searcher = newSearcher(r)
