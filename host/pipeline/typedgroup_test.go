@@ -84,3 +84,23 @@ func TestTypedUpsertsInGroupsPassWhatIsGoneAndStopAtWhatIsUnreadable(t *testing.
 		})
 	}
 }
+
+// The sink is led over what was pruned, and the lane does not hold it.
+func TestTypedUpsertsInGroupsDoNotClaimWhatTheySkip(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		topic, raw, table := newTopic(5, 50), newFakeRaw(), newFakeTable(true)
+		_, stop := launch(t, inGroups(t, topic, raw, table, RoleIngest))
+		time.Sleep(5 * time.Second)
+		stop()
+		for i := range 5 {
+			if _, err := raw.Prune(t.Context(), []sdk.Prune{{Stream: part(i), Below: 30}}, false); err != nil {
+				t.Fatal(err)
+			}
+		}
+		p, _ := launch(t, inGroups(t, topic, raw, table, RoleRecovery))
+		time.Sleep(5 * time.Second)
+		if b := p.Status().Backlog(); b.Unrecoverable != 5*30 || b.Rebuilt != 5*20 || raw.grouped.Load() != 4 {
+			t.Errorf("%+v after %d windows in groups", b, raw.grouped.Load())
+		}
+	})
+}

@@ -43,7 +43,7 @@ func (r *Worker) claimCompany(ctx context.Context, first *sdk.RecoveryWindow) ([
 	var claims []sdk.WindowClaim
 	for _, w := range r.choose(first, queue) {
 		claims = append(claims, sdk.WindowClaim{Lane: r.cfg.Lane, Holder: r.cfg.Owner, TTL: r.cfg.LeaseTTL, ID: w.ID, LeaseVersion: w.LeaseVersion})
-		w.State = sdk.WindowUnrecoverable // ours or another host's, so it is not chosen again
+		w.State, w.Lease, w.LeaseVersion = sdk.WindowClaimed, r.cfg.LeaseTTL, w.LeaseVersion+1 // by this host or another
 	}
 	if len(claims) == 0 {
 		return nil, nil
