@@ -7,8 +7,6 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/parquet-go/parquet-go"
-
 	"github.com/twg-io/twg/sdk/coverage"
 	"github.com/twg-io/twg/sdk/frame"
 )
@@ -27,28 +25,29 @@ type ref struct {
 	in       int // which range
 }
 
-// search finds the rows of ranges in one pass over a file.
+// search finds the rows of some ranges.
 type search struct {
+	file    *File
 	ranges  []Range
-	streams map[frame.Stream]*sought
-	found   []ref
-	jumbled bool // some stream is
+	streams []*sought
 }
 
 // sought is a stream that a search looks for.
 type sought struct {
+	frame.Stream
 	ranges  []int // by position
 	next    int64 // behind the row that was found last
 	jumbled bool  // its rows do not ascend in the file
 }
 
-func newSearch(ranges []Range) *search {
-	s := &search{ranges: ranges, streams: map[frame.Stream]*sought{}}
+func newSearch(f *File, ranges []Range) *search {
+	s, known := &search{file: f, ranges: ranges}, map[frame.Stream]*sought{}
 	for i, r := range ranges {
-		if s.streams[r.Stream] == nil {
-			s.streams[r.Stream] = &sought{}
+		if known[r.Stream] == nil {
+			known[r.Stream] = &sought{Stream: r.Stream}
+			s.streams = append(s.streams, known[r.Stream])
 		}
-		s.streams[r.Stream].ranges = append(s.streams[r.Stream].ranges, i)
+		known[r.Stream].ranges = append(known[r.Stream].ranges, i)
 	}
 	for _, x := range s.streams {
 		slices.SortFunc(x.ranges, func(a, b int) int { return cmp.Compare(ranges[a].From, ranges[b].From) })
@@ -56,74 +55,85 @@ func newSearch(ranges []Range) *search {
 	return s
 }
 
-// find returns the rows in the ranges, each stream's by position.
-func (f *File) find(ctx context.Context, ranges []Range) ([]ref, error) {
-	s := newSearch(ranges)
-	for g, group := range f.pq.RowGroups() {
-		if err := cmp.Or(ctx.Err(), s.scan(g, group)); err != nil {
-			return nil, err
+// divide finds out which streams ascend in the file.
+func (s *search) divide(ctx context.Context) (ascending, jumbled []*sought, _ error) {
+	err := s.scanAll(ctx, s.streams, func(x *sought, r ref) {
+		x.jumbled, x.next = x.jumbled || r.position < x.next, r.position+1
+	})
+	for _, x := range s.streams {
+		if x.jumbled {
+			jumbled = append(jumbled, x)
+		} else {
+			ascending = append(ascending, x)
 		}
 	}
-	if s.jumbled {
-		return s.found, s.sort()
-	}
-	return s.found, nil
+	return ascending, jumbled, err
 }
 
-// scan adds the rows of one row group.
-func (s *search) scan(g int, group parquet.RowGroup) error {
+// sorted returns all rows of one stream by position.
+func (s *search) sorted(ctx context.Context, x *sought) (refs []ref, _ error) {
+	if err := s.scanAll(ctx, []*sought{x}, func(_ *sought, r ref) { refs = append(refs, r) }); err != nil {
+		return nil, err
+	}
+	slices.SortFunc(refs, func(a, b ref) int { return cmp.Compare(a.position, b.position) })
+	for i := 1; i < len(refs); i++ {
+		if refs[i].position == refs[i-1].position {
+			return nil, fmt.Errorf("position %d of %s is there twice", refs[i].position, x.Stream)
+		}
+	}
+	return refs, nil
+}
+
+func (s *search) scanAll(ctx context.Context, streams []*sought, found func(*sought, ref)) error {
+	for g := range s.file.pq.RowGroups() {
+		if err := s.scan(ctx, g, streams, found); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// scan goes through one row group.
+func (s *search) scan(ctx context.Context, g int, streams []*sought, found func(*sought, ref)) error {
+	group := s.file.pq.RowGroups()[g]
 	keys := newKeys(group.ColumnChunks())
 	defer keys.close()
-	if !slices.ContainsFunc(s.ranges, keys.mayHave) {
-		return nil
-	}
-	var stream *sought
-	for row := range group.NumRows() {
+	possible := s.possible(keys, streams)
+	var x *sought
+	for row := int64(0); row < group.NumRows() && len(possible) > 0; row++ {
 		position, changed, err := keys.read(row)
 		if err != nil {
 			return err
 		}
 		if changed {
-			stream = s.streams[keys.stream()]
+			x = possible[keys.stream()]
 		}
-		if stream != nil {
-			s.add(stream, ref{position: position, row: row, group: g})
+		if in, ok := s.rangeOf(x, position); ok {
+			found(x, ref{position, row, g, in})
 		}
 	}
-	return nil
+	return ctx.Err()
 }
 
-// add keeps a row of x if a range has it.
-func (s *search) add(x *sought, r ref) {
-	i := sort.Search(len(x.ranges), func(i int) bool { return s.ranges[x.ranges[i]].Next > r.position })
-	if i == len(x.ranges) || s.ranges[x.ranges[i]].From > r.position {
-		return
+// possible returns the streams that a row group's bounds do not rule out.
+func (s *search) possible(keys *keys, streams []*sought) map[frame.Stream]*sought {
+	out := map[frame.Stream]*sought{}
+	for _, x := range streams {
+		if slices.ContainsFunc(x.ranges, func(i int) bool { return keys.mayHave(s.ranges[i]) }) {
+			out[x.Stream] = x
+		}
 	}
-	if r.position < x.next {
-		x.jumbled, s.jumbled = true, true
-	}
-	r.in, x.next = x.ranges[i], r.position+1
-	s.found = append(s.found, r)
+	return out
 }
 
-// sort moves the jumbled streams behind the others, one after another and by position.
-func (s *search) sort() error {
-	rank := make([]int, len(s.ranges))
-	for i, r := range s.ranges {
-		if x := s.streams[r.Stream]; x.jumbled {
-			rank[i] = 1 + x.ranges[0]
-		}
+// rangeOf returns the range of x, which may be nil, that has a position.
+func (s *search) rangeOf(x *sought, position int64) (in int, ok bool) {
+	if x == nil {
+		return 0, false
 	}
-	slices.SortFunc(s.found, func(a, b ref) int {
-		if rank[a.in] == 0 && rank[b.in] == 0 {
-			return cmp.Or(cmp.Compare(a.group, b.group), cmp.Compare(a.row, b.row))
-		}
-		return cmp.Or(cmp.Compare(rank[a.in], rank[b.in]), cmp.Compare(a.position, b.position))
-	})
-	for i := 1; i < len(s.found); i++ {
-		if a, b := s.found[i-1], s.found[i]; a.in == b.in && a.position == b.position {
-			return fmt.Errorf("position %d of %s is there twice", a.position, s.ranges[a.in].Stream)
-		}
+	i := sort.Search(len(x.ranges), func(i int) bool { return s.ranges[x.ranges[i]].Next > position })
+	if i == len(x.ranges) || s.ranges[x.ranges[i]].From > position {
+		return 0, false
 	}
-	return nil
+	return x.ranges[i], true
 }

@@ -52,18 +52,36 @@ var wantElements = []string{"", "_twg_record_id", "cluster", "topic", "incarnati
 
 // Rows calls each for the rows of stream s in the interval, ascending by
 // position. The record and id are good until it returns. Memory is some pages a
-// column, and 32 bytes for each row that is read.
+// column, and 32 bytes for each row that is read of a row group; or of the whole file,
+// for a stream whose rows do not ascend there.
 func (f *File) Rows(ctx context.Context, s frame.Stream, in coverage.Interval, each func(r *frame.Record, id []byte) error) error {
 	return f.RowsOf(ctx, []Range{{s, in}}, func(_ int, r *frame.Record, id []byte) error { return each(r, id) })
 }
 
 // RowsOf is Rows for ranges that do not overlap, and names the range of each row by its
-// index. Streams alternate as they do in the file, so that it is read only once.
-func (f *File) RowsOf(ctx context.Context, ranges []Range, each func(in int, r *frame.Record, id []byte) error) error {
-	refs, err := f.find(ctx, ranges)
-	if err != nil {
-		return err
+// index. Streams alternate as they do in the file, so that its values are read only once.
+func (f *File) RowsOf(ctx context.Context, ranges []Range, each eachRow) error {
+	s := newSearch(f, ranges)
+	ascending, jumbled, err := s.divide(ctx)
+	var refs []ref
+	for g := 0; g < len(f.pq.RowGroups()) && err == nil; g++ {
+		refs = refs[:0]
+		if err = s.scan(ctx, g, ascending, func(_ *sought, r ref) { refs = append(refs, r) }); err == nil {
+			err = f.readAll(refs, each)
+		}
 	}
+	for i := 0; i < len(jumbled) && err == nil; i++ {
+		if refs, err = s.sorted(ctx, jumbled[i]); err == nil {
+			err = f.readAll(refs, each)
+		}
+	}
+	return err
+}
+
+type eachRow = func(in int, r *frame.Record, id []byte) error
+
+// readAll reads rows in any order.
+func (f *File) readAll(refs []ref, each eachRow) error {
 	for len(refs) > 0 {
 		n := 1
 		for n < len(refs) && refs[n].group == refs[0].group && refs[n].row > refs[n-1].row {
@@ -78,7 +96,7 @@ func (f *File) RowsOf(ctx context.Context, ranges []Range, each func(in int, r *
 }
 
 // read reads rows of one row group, ascending.
-func (f *File) read(refs []ref, each func(in int, r *frame.Record, id []byte) error) error {
+func (f *File) read(refs []ref, each eachRow) error {
 	chunks := f.pq.RowGroups()[refs[0].group].ColumnChunks()
 	rd := rowReader{}
 	for i, col := range []int{colID, colTimestamp, colKey, colValue, colHeaderName, colHeaderValue} {

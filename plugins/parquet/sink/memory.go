@@ -16,7 +16,7 @@ const (
 	// is encoded, and compressed.
 	waitingFrames, writerFrames = 2, 3
 	// replayBytes are a Replay's: a page of each column and what expands it, and
-	// frames; rowBytes are for each row of a file that is read (rawfile.Rows).
+	// frames; rowBytes are for each row that is looked up at once (rawfile.Rows).
 	replayBytes = 24 << 20
 	rowBytes    = 32
 	// logBytes is what is known of the directory: coverage, and which commit
