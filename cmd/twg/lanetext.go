@@ -43,10 +43,10 @@ func laneLine(s pipeline.SecondaryStatus) string {
 	return s.Name + ": " + strings.Join(parts, ", ")
 }
 
-// orphanLine is for the end of a run that has caught up: what is still above the live floor
-// then is another host's, or nobody's.
+// orphanLine is for the end of a run: what is still above the live floor then is another
+// host's, or nobody's.
 func orphanLine(s pipeline.SecondaryStatus, command string) string {
-	return fmt.Sprintf("%s still lacks %s of streams that this run did not have; if no other host has them, run: %s",
+	return fmt.Sprintf("%s still lacks %s above the live floor; if no other host has their streams, run: %s",
 		s.Name, groupedCount(s.Backlog.Live, "position"), command)
 }
 

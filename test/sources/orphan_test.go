@@ -55,7 +55,7 @@ func TestARunSaysHowToRebuildAFileThatIsGone(t *testing.T) {
 
 	run := "twg --plugin-dir " + bin + " run --until-caught-up " + file
 	said := shell(t, run)
-	_, advice, found := strings.Cut(said, "copy still lacks 8 positions of streams that this run did not have; if no other host has them, run: ")
+	_, advice, found := strings.Cut(said, "copy still lacks 8 positions above the live floor; if no other host has their streams, run: ")
 	if !found || len(rows(t, lake)) != 1 {
 		t.Fatalf("the secondary has %d rows, and the run says\n%s", len(rows(t, lake)), said)
 	}
