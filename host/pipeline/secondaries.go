@@ -48,7 +48,8 @@ func (sec *secondaries) start(ctx context.Context) {
 	}
 }
 
-// drain stops what start began, letting the lanes finish their batches until ctx ends.
+// drain stops what start began, letting the lanes and workers finish their batches until
+// ctx ends.
 func (sec *secondaries) drain(ctx context.Context) {
 	if !sec.cfg.UntilCaughtUp {
 		close(sec.stopRecovery)
@@ -58,6 +59,9 @@ func (sec *secondaries) drain(ctx context.Context) {
 			sec.log.Warn("the lane's last coverage was not recorded; recovery delivers it again", "error", err)
 		}
 	})
+	for _, w := range sec.workers {
+		w.Drain(ctx)
+	}
 }
 
 // coverageCheck returns the recovery.Checker for one of a secondary's processes, or

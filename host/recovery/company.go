@@ -13,6 +13,10 @@ import (
 // maxGroup is the most windows in a group.
 const maxGroup = 1024
 
+// maxMixed is the most records of other topics in a group for typed files. With a table
+// for each topic, a longer group would make a file for each at every flush.
+const maxMixed = 16_384
+
 // groupSize is the most windows that a group with w may have.
 func (r *Worker) groupSize(w *sdk.RecoveryWindow) int {
 	if r.searcher.searches[w.ID] != nil || r.blocked(w.Stream) {
@@ -55,11 +59,17 @@ func (r *Worker) claimCompany(ctx context.Context, first *sdk.RecoveryWindow) ([
 // that have had as many claims and as much trouble as first.
 func (r *Worker) choose(first *sdk.RecoveryWindow, queue []sdk.RecoveryWindow) (out []*sdk.RecoveryWindow) {
 	size, room := r.groupSize(first), r.roomBeside(first)
-	streams := map[sdk.Stream]bool{first.Stream: true}
+	streams, mixed := map[sdk.Stream]bool{first.Stream: true}, 0.0
 	for i := 0; i < len(queue) && queue[i].Fence == first.Fence-1 && len(streams) < size; i++ {
 		w := &queue[i]
 		if streams[w.Stream] || !r.free(w) || r.groupSize(w) != size {
 			continue
+		}
+		if w.Stream.Topic != first.Stream.Topic && r.cfg.Typed && r.cfg.SinkInFiles {
+			if mixed+r.records(w) > maxMixed {
+				continue
+			}
+			mixed += r.records(w)
 		}
 		if room -= r.records(w); room < 0 {
 			break

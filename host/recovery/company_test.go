@@ -114,3 +114,23 @@ func TestWhatRawRepeatsIsSentOnce(t *testing.T) {
 		wantOnce(t, store, 10, m)
 	})
 }
+
+func TestTypedFilesGetFewRecordsOfOtherTopicsInAGroup(t *testing.T) {
+	r, _ := groupWorker(t, newTable(0, 0), durable)
+	r.cfg.Typed, r.cfg.SinkInFiles, r.cfg.RawInFiles = true, true, true
+	var ws []sdk.RecoveryWindow
+	for i, w := range []struct {
+		topic string
+		rows  int64
+	}{{"a", 500_000}, {"b", 500_000}, {"a", 500_000}, {"c", 10_000}, {"d", 10_000}, {"e", 10}} {
+		ws = append(ws, sdk.RecoveryWindow{Window: sdk.Window{Stream: sdk.Stream{Topic: w.topic, Partition: int32(i)}, Next: w.rows}})
+	}
+	ws[0].Fence = 1
+	var topics string
+	for _, w := range r.choose(&ws[0], ws[1:]) {
+		topics += w.Stream.Topic
+	}
+	if topics != "ace" {
+		t.Errorf("topics %q join a, want ace", topics)
+	}
+}

@@ -63,6 +63,8 @@ func (d *delivery) run(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("%w: %w", errNoSession, err)
 	}
+	r.delivering <- struct{}{}
+	defer func() { <-r.delivering }()
 	r.run++
 	ses.takeAnswers() // discard leftovers from an abandoned window
 	d.ses = ses

@@ -24,15 +24,17 @@ const groupAttempts = 2
 const groupBatches = 128
 
 // rebuildGroup delivers what the windows lack, and ends all their leases. It only logs a
-// failure: the window at fault reports it once it is alone.
-func (r *Worker) rebuildGroup(ctx context.Context, ws []sdk.RecoveryWindow) {
+// failure: the window at fault reports it once it is alone. The result counts the
+// windows that it finished, and is at least one.
+func (r *Worker) rebuildGroup(ctx context.Context, ws []sdk.RecoveryWindow) (windows int) {
 	d := r.newDelivery(time.Now().Add(r.cfg.WindowDuration))
 	d.attempts = min(d.attempts, groupAttempts)
 	err := r.underLease(ctx, ws, func(ctx context.Context) error { return r.deliverGroup(ctx, d, ws) })
 	left, completeErr := r.completeGroup(ctx, d, ws)
+	windows = max(len(ws)-len(left), 1)
 	if d.late && completeErr == nil {
 		r.steady = true
-		return
+		return windows
 	}
 	for _, w := range left {
 		r.smaller[w.ID] = max(len(left)/16, 1)
@@ -41,6 +43,7 @@ func (r *Worker) rebuildGroup(ctx context.Context, ws []sdk.RecoveryWindow) {
 		r.checkedAt = time.Time{}
 		r.log.Warn("windows could not be rebuilt together; going on with fewer", "windows", len(ws), "left", len(left), "error", err)
 	}
+	return windows
 }
 
 func (r *Worker) deliverGroup(ctx context.Context, d *delivery, ws []sdk.RecoveryWindow) error {

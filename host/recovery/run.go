@@ -98,16 +98,15 @@ func (r *Worker) Once(ctx context.Context, streams []sdk.Stream, o Options) (win
 		if err != nil || w == nil {
 			return windows, errors.Join(failed, cmp.Or(err, checkErr))
 		}
-		ws := r.withCompany(ctx, w)
 		r.waitFor("", time.Time{})
-		err = r.rebuildLeased(ctx, ws)
+		n, err := r.rebuildLeased(ctx, r.withCompany(ctx, w))
 		if err == nil && r.cfg.InOrder != nil && w.Fence > 1 {
 			// New windows are claimed first, so none is left: plan again, or streams
 			// in trouble would take turns for ever.
-			return windows + len(ws), errors.Join(failed, checkErr)
+			return windows + n, errors.Join(failed, checkErr)
 		}
 		if err == nil {
-			windows, streak = windows+len(ws), 0
+			windows, streak = windows+n, 0
 			continue
 		}
 		r.checkedAt = time.Time{}

@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -137,8 +138,8 @@ func (d *delivery) drain(ctx context.Context) error {
 		if attempt >= d.attempts || slices.ContainsFunc(refused, func(p *part) bool { return d.r.blocked(p.span.Stream) }) {
 			return errRefused
 		}
-		if !sinksession.Pause(ctx, backoff.Delay(attempt)) {
-			return context.Cause(ctx)
+		if !sinksession.PauseOrStop(ctx, d.r.cfg.Stop, backoff.Delay(attempt)) {
+			return cmp.Or(context.Cause(ctx), errOutOfTime)
 		}
 		for _, b := range refused {
 			if err := d.ses.send(ctx, b); err != nil {

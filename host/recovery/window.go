@@ -11,17 +11,22 @@ import (
 	"github.com/twg-io/twg/sdk/coverage"
 )
 
-// rebuildLeased rebuilds the windows of a claim.
-func (r *Worker) rebuildLeased(ctx context.Context, ws []sdk.RecoveryWindow) (err error) {
+// rebuildLeased rebuilds the windows of a claim, and returns how many it worked on.
+func (r *Worker) rebuildLeased(ctx context.Context, ws []sdk.RecoveryWindow) (int, error) {
 	for _, w := range ws {
 		r.claimed[w.ID] = w.Fence
 	}
-	w := &ws[0]
 	if len(ws) > 1 {
-		r.rebuildGroup(ctx, ws)
-	} else if !r.blocked(w.Stream) {
-		err = r.underLease(ctx, ws, func(ctx context.Context) error { return r.rebuild(ctx, w) })
+		return r.rebuildGroup(ctx, ws), nil
 	}
+	return 1, r.rebuildAlone(ctx, &ws[0])
+}
+
+func (r *Worker) rebuildAlone(ctx context.Context, w *sdk.RecoveryWindow) error {
+	if r.blocked(w.Stream) {
+		return nil
+	}
+	err := r.underLease(ctx, []sdk.RecoveryWindow{*w}, func(ctx context.Context) error { return r.rebuild(ctx, w) })
 	if errors.Is(err, errLeaseLost) || sdk.KindOf(err) == sdk.KindFenced {
 		r.log.Info("another host has the window", "stream", w.Stream.String(), "from", w.From, "next", w.Next)
 		return nil

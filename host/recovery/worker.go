@@ -11,8 +11,8 @@ import (
 	"github.com/twg-io/twg/sdk/coverage"
 )
 
-// Worker rebuilds one secondary. Calls to Run and Once must not overlap; Backlog is
-// safe from any goroutine.
+// Worker rebuilds one secondary. Calls to Run and Once must not overlap; Backlog and
+// Drain are safe from any goroutine.
 type Worker struct {
 	cfg Config
 	log *slog.Logger
@@ -35,6 +35,8 @@ type Worker struct {
 	steady   bool                 // the latest claim finished its windows
 	queue    []sdk.RecoveryWindow // the lane's windows in the order of their turns, as last listed
 	searcher *searcher
+	// delivering is full while batches may be in flight, or their answers unrecorded.
+	delivering chan struct{}
 
 	mu      sync.Mutex
 	backlog Backlog
@@ -50,7 +52,7 @@ func New(cfg Config) *Worker {
 	r := &Worker{
 		cfg: cfg, log: cfg.Logger.With("sink", cfg.Lane),
 		lastSession: sinksession.RandomID(), run: sinksession.RandomID(),
-		watched: map[uint64]watchedLease{}, claimed: map[uint64]uint64{}, smaller: map[uint64]int{},
+		watched: map[uint64]watchedLease{}, claimed: map[uint64]uint64{}, smaller: map[uint64]int{}, delivering: make(chan struct{}, 1),
 		lost: map[sdk.Stream]*coverage.Set{}, toRetry: map[sdk.Stream]*coverage.Set{}, spread: map[sdk.Stream]float64{},
 	}
 	r.searcher = newSearcher(r)
@@ -70,6 +72,16 @@ func (r *Worker) stopping() bool {
 		return true
 	default:
 		return false
+	}
+}
+
+// Drain waits, after Config.Stop was closed, until all that was sent is answered and
+// recorded, or ctx ends. Unlike the end of Run, it does not wait for a plugin that is away.
+func (r *Worker) Drain(ctx context.Context) {
+	select {
+	case r.delivering <- struct{}{}:
+		<-r.delivering
+	case <-ctx.Done():
 	}
 }
 
