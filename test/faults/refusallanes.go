@@ -65,7 +65,9 @@ func (r *run) compareOutcomes(ctx context.Context, t *table.Reader, records []ve
 	}
 	got, err := t.Outcomes(ctx)
 	if r.hosts.note("the audit trail counts %v of %d records", got, len(records)); !maps.Equal(got, want) {
-		r.problem("audit", "it counts %v, and the topic has %v", got, want)
+		spans, why := t.Miscounted(ctx)
+		r.problem("audit", "it counts %v, and the topic has %v; spans at fault: %s", got, want, spans)
+		err = cmp.Or(err, why)
 	}
 	return err
 }

@@ -33,6 +33,21 @@ func (r *Reader) Outcomes(ctx context.Context) (out map[string]int, err error) {
 	return out, err
 }
 
+// Miscounted describes some spans of the audit trail that share a record with another, or
+// count more or fewer than raw has there.
+func (r *Reader) Miscounted(ctx context.Context) (out string, err error) {
+	err = r.with(ctx, func(c *pgx.Conn) error {
+		return c.QueryRow(ctx, `with span as (select "partition", "position", next_position, recorded_at, sum(records) n, string_agg(concat_ws(' ', records, outcome, reason), ', ') counts
+				from audit where event = 'counted' group by 1, 2, 3, 4),
+			member as (select s.*, count(*) over (partition by s."partition", p) spans
+				from span s cross join generate_series(s."position", s.next_position - 1) p join `+Raw+` r on (r."partition", r."position") = (s."partition", p)),
+			wrong as (select format('[%s,%s) of %s at %s: %s of %s', "position", next_position, "partition", recorded_at, counts, count(*)) what
+				from member group by "partition", "position", next_position, recorded_at, counts, n having n <> count(*) or max(spans) > 1 limit 20)
+			select coalesce(string_agg(what, '; '), 'none') from wrong`).Scan(&out)
+	})
+	return out, err
+}
+
 func (r *Reader) orders(ctx context.Context, query string) (out []orders.Row, err error) {
 	err = r.with(ctx, func(c *pgx.Conn) error {
 		rows, _ := c.Query(ctx, query)
