@@ -1068,7 +1068,10 @@ type Contract struct {
 	// The column that decides between rows of one key; empty: none.
 	EventTime string `protobuf:"bytes,6,opt,name=event_time,json=eventTime,proto3" json:"event_time,omitempty"`
 	// The topics known to use the contract. A pattern can bring more.
-	Topics        [][]byte `protobuf:"bytes,7,rep,name=topics,proto3" json:"topics,omitempty"`
+	Topics [][]byte `protobuf:"bytes,7,rep,name=topics,proto3" json:"topics,omitempty"`
+	// A row may sum up its whole span. A sink that holds only some of a span's
+	// records writes nothing of it, and answers retryable.
+	Indivisible   bool `protobuf:"varint,8,opt,name=indivisible,proto3" json:"indivisible,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1150,6 +1153,13 @@ func (x *Contract) GetTopics() [][]byte {
 		return x.Topics
 	}
 	return nil
+}
+
+func (x *Contract) GetIndivisible() bool {
+	if x != nil {
+		return x.Indivisible
+	}
+	return false
 }
 
 type Column struct {
@@ -8564,7 +8574,7 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x10ConfigureRequest\x12\x1a\n" +
 	"\bsettings\x18\x01 \x01(\fR\bsettings\x12\x1a\n" +
 	"\bfeatures\x18\x02 \x03(\tR\bfeatures\x12.\n" +
-	"\tcontracts\x18\x03 \x03(\v2\x10.twg.v1.ContractR\tcontracts\"\xcc\x01\n" +
+	"\tcontracts\x18\x03 \x03(\v2\x10.twg.v1.ContractR\tcontracts\"\xee\x01\n" +
 	"\bContract\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\tR\aversion\x12\x10\n" +
@@ -8574,7 +8584,8 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"primaryKey\x12\x1d\n" +
 	"\n" +
 	"event_time\x18\x06 \x01(\tR\teventTime\x12\x16\n" +
-	"\x06topics\x18\a \x03(\fR\x06topics\"r\n" +
+	"\x06topics\x18\a \x03(\fR\x06topics\x12 \n" +
+	"\vindivisible\x18\b \x01(\bR\vindivisible\"r\n" +
 	"\x06Column\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12&\n" +
 	"\x04type\x18\x02 \x01(\v2\x12.twg.v1.ColumnTypeR\x04type\x12\x1a\n" +

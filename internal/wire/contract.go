@@ -7,12 +7,12 @@ import (
 
 func toContract(c sdk.Contract) *twgpb.Contract {
 	return &twgpb.Contract{Name: c.Name, Version: c.Version, Doc: text(c.Doc), Columns: each(c.Columns, toColumn),
-		PrimaryKey: c.PrimaryKey, EventTime: c.EventTime, Topics: each(c.Topics, func(s string) []byte { return []byte(s) })}
+		PrimaryKey: c.PrimaryKey, EventTime: c.EventTime, Indivisible: c.Indivisible, Topics: each(c.Topics, func(s string) []byte { return []byte(s) })}
 }
 
 func fromContract(c *twgpb.Contract) sdk.Contract {
 	return sdk.Contract{Name: c.Name, Version: c.Version, Doc: c.Doc, Columns: each(c.Columns, fromColumn),
-		PrimaryKey: c.PrimaryKey, EventTime: c.EventTime, Topics: each(c.Topics, func(b []byte) string { return string(b) })}
+		PrimaryKey: c.PrimaryKey, EventTime: c.EventTime, Indivisible: c.Indivisible, Topics: each(c.Topics, func(b []byte) string { return string(b) })}
 }
 
 func toColumn(c sdk.Column) *twgpb.Column {
