@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -40,16 +42,14 @@ func TestEveryFieldCrossesTheWire(t *testing.T) {
 }
 
 // crosses sends a value in which no field is zero, except as adjust says.
-func crosses[T, M any](t *testing.T, to func(T) M, from func(M) (T, error), adjust ...func(*T)) {
+func crosses[T any, M proto.Message](t *testing.T, to func(T) M, from func(M) (T, error), adjust ...func(*T)) {
 	t.Helper()
 	var sent T
 	populate(reflect.ValueOf(&sent).Elem(), 0)
 	for _, f := range adjust {
 		f(&sent)
 	}
-	if got, err := from(to(sent)); err != nil || !reflect.DeepEqual(got, sent) {
-		t.Errorf("%T:\nsent %+v\n got %+v (%v)", sent, sent, got, err)
-	}
+	trip(t, sent, to, from)
 }
 
 // populate stops at a depth, since a column's type has columns.
