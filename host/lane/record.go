@@ -64,7 +64,7 @@ func (l *Lane) Settle(ctx context.Context) error {
 
 // takeUnrecorded removes and returns the pending coverage. The live floor advances
 // past that coverage and past anything shed or given up, but never past a span that
-// may still be delivered.
+// may still be delivered. Ended streams with nothing left to record are forgotten.
 func (l *Lane) takeUnrecorded() []sdk.CoverageRecord {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -75,10 +75,14 @@ func (l *Lane) takeUnrecorded() []sdk.CoverageRecord {
 	var recs []sdk.CoverageRecord
 	for s, st := range l.streams {
 		floor := st.frontier
-		if open, ok := lowest[s]; ok {
+		open, busy := lowest[s]
+		if busy {
 			floor = min(floor, open)
 		}
 		if floor <= st.storedFloor && len(st.held) == 0 && len(st.aside) == 0 {
+			if !busy && !st.running {
+				delete(l.streams, s)
+			}
 			continue
 		}
 		recs = append(recs, sdk.CoverageRecord{Stream: s, Held: merged(st.held), SetAside: merged(st.aside), LiveFloor: max(floor, st.storedFloor)})

@@ -15,6 +15,9 @@ type stream struct {
 	// held and aside have been answered but not yet recorded.
 	held, aside []coverage.Interval
 	dropped     bool
+	// running is set between Begin and Drop or Shelve. Other streams are forgotten once
+	// all about them is recorded.
+	running bool
 }
 
 func (l *Lane) stream(s sdk.Stream) *stream {
@@ -43,10 +46,10 @@ func (st *stream) continuesAt(position int64) bool {
 func (l *Lane) Begin(s sdk.Stream, floor int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.streams[s].continuesAt(floor) {
+	continues, st := l.streams[s].continuesAt(floor), l.stream(s)
+	if st.running = true; continues {
 		return
 	}
-	st := l.stream(s)
 	st.dropped = false
 	st.frontier, st.storedFloor = max(st.frontier, floor), max(st.storedFloor, floor)
 }
@@ -61,6 +64,15 @@ func (l *Lane) Advance(s sdk.Stream, frontier int64) {
 	}
 }
 
+// Shelve ends the runs of streams, but goes on delivering what it has of them.
+func (l *Lane) Shelve(streams ...sdk.Stream) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, s := range streams {
+		l.stream(s).running = false
+	}
+}
+
 // Drop ends the runs of streams. Queued spans are discarded; receipts for those in
 // flight still count. Each call goes through the whole buffer.
 func (l *Lane) Drop(streams ...sdk.Stream) {
@@ -70,7 +82,8 @@ func (l *Lane) Drop(streams ...sdk.Stream) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, s := range streams {
-		l.stream(s).dropped = true
+		st := l.stream(s)
+		st.dropped, st.running = true, false
 	}
 	l.markStale()
 	l.dropQueued()

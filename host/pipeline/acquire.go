@@ -82,7 +82,7 @@ func (s *starter) acquireEpochs(ctx context.Context) error {
 		return err
 	}
 	for _, k := range streams {
-		delete(s.owner.acquired, k) // if Acquire fails, the latest epoch is unknown
+		s.owner.acquired.forget(k) // if Acquire fails, the latest epoch is unknown
 	}
 	got, err := s.store.Acquire(ctx, s.cfg.Owner, streams)
 	if err != nil {
@@ -90,7 +90,8 @@ func (s *starter) acquireEpochs(ctx context.Context) error {
 	}
 	for _, a := range got {
 		if st := owners[a.Stream]; st != nil && !a.Epoch.IsZero() {
-			s.epochs[a.Stream], s.owner.acquired[a.Stream] = a.Epoch, a.Epoch
+			s.epochs[a.Stream] = a.Epoch
+			s.owner.acquired.put(a.Stream, a.Epoch)
 			s.notePrevious(st, a.Previous)
 			delete(owners, a.Stream)
 		}

@@ -30,10 +30,10 @@ type assignments struct {
 	droppedAt      time.Time // when an assignment last ended
 	endsReportedAt time.Time // when the source last said where streams end
 
-	// starting is held by the active starter. It guards acquired, the latest epoch
-	// that this host has had of each stream, by the store's name.
+	// starting is held by the active starter. It guards acquired, whose streams
+	// have the store's names.
 	starting chan struct{}
-	acquired map[sdk.Stream]sdk.Epoch
+	acquired *pastEpochs
 }
 
 // assignmentHooks connect assignments to the other owners. They run on the loop.
@@ -54,7 +54,7 @@ func newAssignments(e *env, gate *ackgate.Gate, commits *committer, lanes laneCo
 	return &assignments{
 		env: e, assignmentHooks: hooks, gate: gate, commits: commits, lanes: lanes,
 		streams: map[sdk.Stream]*stream{}, byKey: map[sdk.Stream]*stream{}, byRun: map[uint64]*stream{}, lastRun: sinksession.RandomID(),
-		starting: make(chan struct{}, 1), acquired: map[sdk.Stream]sdk.Epoch{},
+		starting: make(chan struct{}, 1), acquired: newPastEpochs(),
 	}
 }
 

@@ -60,7 +60,9 @@ func (sec *secondaries) dropStreams(streams []sdk.Stream) {
 // unread for long. Recovery would take a window for each, however small.
 func (sec *secondaries) shelveStreams(streams []sdk.Stream) {
 	for _, l := range sec.lanes {
-		if !l.Status().Open {
+		if l.Status().Open {
+			l.Shelve(streams...)
+		} else {
 			l.Drop(streams...)
 		}
 	}

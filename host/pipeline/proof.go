@@ -55,7 +55,7 @@ func (s *starter) checkNotTakenOver(ctx context.Context, streams []sdk.Stream) e
 	}
 	var probes []sdk.CoverageRecord // empty records under our old epochs
 	for _, k := range streams {
-		if e, ok := s.owner.acquired[k]; ok {
+		if e, ok := s.owner.acquired.get(k); ok {
 			probes = append(probes, sdk.CoverageRecord{Stream: k, Epoch: e})
 		}
 	}

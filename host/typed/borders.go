@@ -22,6 +22,9 @@ type borders struct {
 	next map[sdk.Stream]int64 // where the latest span ended
 }
 
+// maxBorderStreams is how many streams are remembered, of which most may have ended.
+const maxBorderStreams = 8192
+
 func newBorders(cfg *Config, sink sdk.Sink) *borders {
 	inventory, ok := sdk.InventoryOf(sink)
 	if !ok || !cfg.Indivisible || !cfg.Caps.OwnCoverage {
@@ -34,6 +37,10 @@ func newBorders(cfg *Config, sink sdk.Sink) *borders {
 func (b *borders) refresh(ctx context.Context, spans []sdk.Span) error {
 	if b == nil {
 		return nil
+	}
+	if len(b.next) > maxBorderStreams {
+		clear(b.next)
+		clear(b.held)
 	}
 	var streams []sdk.Stream
 	for _, s := range spans {

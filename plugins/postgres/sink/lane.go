@@ -62,6 +62,7 @@ func (l *lane) about(err error) error {
 // answers the jobs that have a stale one. Claiming a stream under a new epoch
 // makes one under an older epoch unknown again, hence the loop.
 func (l *lane) claim(ctx context.Context, jobs []*sinkkit.Job) ([]*sinkkit.Job, error) {
+	l.limitStates()
 	for {
 		claims, own := l.unclaimed(jobs)
 		if len(own) > 0 {
@@ -115,4 +116,16 @@ func claimOf(p *sinkkit.Part) pgstore.Claim {
 func (l *lane) forget(s sdk.Stream) {
 	delete(l.states, pgstore.Claim{Stream: s, Epoch: l.epochs[s]})
 	delete(l.states, pgstore.Claim{Stream: s})
+}
+
+// maxStates is how many streams a connection remembers between transactions.
+const maxStates = 8192
+
+// limitStates forgets all streams once there are too many. Nobody tells a sink which
+// have ended; the others are claimed again.
+func (l *lane) limitStates() {
+	if len(l.states) > maxStates {
+		clear(l.states)
+		clear(l.epochs)
+	}
 }
