@@ -68,7 +68,7 @@ const reachAgain = 250 * time.Millisecond
 // ends: a server that is just being started is no reason to give up.
 func reachStore(ctx context.Context, store sdk.RecoveryStore) error {
 	for {
-		_, err := store.Streams(ctx)
+		_, _, err := sdk.ListStreams(ctx, store, sdk.StreamQuery{Limit: 1})
 		if err == nil || sdk.KindOf(err) == sdk.KindFatal {
 			return err
 		}

@@ -34,30 +34,39 @@ func Checker(store sdk.RecoveryStore, lane string, sink sdk.Sink, caps sdk.Capab
 // The store is read first: everything in it was durable by then, so the sink can
 // lack it only through loss. If a position is recorded again while it is being
 // retracted, coverage merely lags and the row is sent twice.
-func retractLost(ctx context.Context, store sdk.RecoveryStore, lane string, sink sdk.Inventory) (lost int64, streams int, err error) {
-	all, err := store.Streams(ctx)
-	if err != nil {
-		return 0, 0, fmt.Errorf("list streams: %w", err)
+func retractLost(ctx context.Context, store sdk.RecoveryStore, lane string, sink sdk.Inventory) (lost int64, streams int, _ error) {
+	for page, err := range sdk.StreamPages(ctx, store, sdk.StreamQuery{Limit: pageStreams}) {
+		if err != nil {
+			return lost, streams, fmt.Errorf("list streams: %w", err)
+		}
+		records, err := retractLostOf(ctx, store, lane, sink, page)
+		if err != nil {
+			return lost, streams, err
+		}
+		for _, r := range records {
+			lost, streams = lost+positions(r.Lost), streams+1
+		}
 	}
-	recorded, err := store.Coverage(ctx, lane, all)
+	return lost, streams, nil
+}
+
+func retractLostOf(ctx context.Context, store sdk.RecoveryStore, lane string, sink sdk.Inventory, streams []sdk.Stream) ([]sdk.CoverageRecord, error) {
+	recorded, err := store.Coverage(ctx, lane, streams)
 	if err != nil {
-		return 0, 0, fmt.Errorf("read coverage of lane %s: %w", lane, err)
+		return nil, fmt.Errorf("read coverage of lane %s: %w", lane, err)
 	}
-	own, err := sink.Held(ctx, all)
+	own, err := sink.Held(ctx, streams)
 	if err != nil {
-		return 0, 0, fmt.Errorf("ask sink %s what it holds: %w", lane, err)
+		return nil, fmt.Errorf("ask sink %s what it holds: %w", lane, err)
 	}
 	records := lostOf(recorded, own)
 	if len(records) == 0 {
-		return 0, 0, nil
+		return nil, nil
 	}
 	if err := store.Record(ctx, lane, records); err != nil {
-		return 0, 0, fmt.Errorf("take back coverage of lane %s: %w", lane, err)
+		return nil, fmt.Errorf("take back coverage of lane %s: %w", lane, err)
 	}
-	for _, r := range records {
-		lost += positions(r.Lost)
-	}
-	return lost, len(records), nil
+	return records, nil
 }
 
 // lostOf returns, for each stream, the recorded positions that are not in own.

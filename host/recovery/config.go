@@ -15,7 +15,7 @@ type Config struct {
 	Owner    string // host name and process, for display
 	Raw      sdk.Replayer
 	Store    sdk.RecoveryStore
-	// Bulk, if set, lets small windows be rebuilt together: see group.go.
+	// Bulk, if set, lets windows be rebuilt together: see group.go.
 	Bulk sdk.BulkStore
 	// RawInFiles means that raw's streams share files, which a replay reads whole. Large
 	// windows are then rebuilt together too.

@@ -4,7 +4,8 @@
 // worker leases a window (lease.go), copies its holes from raw to the secondary
 // (delivery.go), records the receipts (record.go) and completes it (window.go). If
 // the sink dies on the way, the searcher narrows down the records that kill it
-// (searcher.go). Small windows go through these steps together (group.go).
+// (searcher.go). Windows of different streams go through these steps together
+// (group.go).
 //
 // docs/internals/design.md#recovery gives the rules and the loss that each prevents.
 package recovery

@@ -23,21 +23,24 @@ type Known struct {
 	Windows []sdk.RecoveryWindow
 }
 
-// Read returns a lane's state for the given streams, or for all if streams is nil.
+// pageStreams is how many streams are asked for at a time where all must be read.
+const pageStreams = 4096
+
+// Read returns a lane's state for the given streams. If streams is nil, those are the
+// streams of which the lane lacks something or has a window, and maybe others.
 func Read(ctx context.Context, store sdk.RecoveryStore, lane string, streams []sdk.Stream) ([]Known, error) {
-	var err error
-	if streams == nil {
-		if streams, err = store.Streams(ctx); err != nil {
-			return nil, fmt.Errorf("list streams: %w", err)
-		}
-	}
-	if len(streams) == 0 {
-		return nil, nil
-	}
 	// Windows come first: one that is completed meanwhile still looks taken.
 	windows, err := store.Windows(ctx, lane)
 	if err != nil {
 		return nil, fmt.Errorf("read windows: %w", err)
+	}
+	if streams == nil {
+		if streams, err = unfinished(ctx, store, lane, windows); err != nil {
+			return nil, err
+		}
+	}
+	if len(streams) == 0 {
+		return nil, nil
 	}
 	out, index, err := readCoverage(ctx, store, lane, streams)
 	if err != nil {
@@ -49,6 +52,24 @@ func Read(ctx context.Context, store sdk.RecoveryStore, lane string, streams []s
 		}
 	}
 	return out, nil
+}
+
+// unfinished returns the streams that a lane may lack something of, and those of its windows.
+func unfinished(ctx context.Context, store sdk.RecoveryStore, lane string, windows []sdk.RecoveryWindow) ([]sdk.Stream, error) {
+	streams, _, err := sdk.ListStreams(ctx, store, sdk.StreamQuery{Lacking: lane})
+	if err != nil {
+		return nil, fmt.Errorf("list streams: %w", err)
+	}
+	listed := map[sdk.Stream]bool{}
+	for _, s := range streams {
+		listed[s] = true
+	}
+	for _, w := range windows {
+		if !listed[w.Stream] {
+			streams, listed[w.Stream] = append(streams, w.Stream), true
+		}
+	}
+	return streams, nil
 }
 
 // readCoverageOf reads the streams of windows, which all differ, in their order.

@@ -65,16 +65,18 @@ func (r *Worker) plan(ctx context.Context, streams []sdk.Stream, o Options) erro
 	return nil
 }
 
-// forget drops what is known of windows that are gone.
+// forget drops what is known of windows that are gone, and of streams that are complete.
 func (r *Worker) forget(known []Known) {
-	there := map[uint64]bool{}
+	there, behind := map[uint64]bool{}, map[sdk.Stream]bool{}
 	for _, k := range known {
+		behind[k.Stream] = true
 		for _, w := range k.Windows {
 			there[w.ID] = true
 		}
 	}
 	maps.DeleteFunc(r.searcher.searches, func(id uint64, _ *search) bool { return !there[id] })
 	maps.DeleteFunc(r.smaller, func(id uint64, _ int) bool { return !there[id] })
+	maps.DeleteFunc(r.spread, func(s sdk.Stream, _ float64) bool { return !behind[s] })
 }
 
 // Positions are not always records: in a file they are bytes, and a compacted log
@@ -138,7 +140,7 @@ func (r *Worker) Retrying() (n int64) {
 // reportLost raises one alarm for each range that cannot be rebuilt.
 func (r *Worker) reportLost(s sdk.Stream, lost []coverage.Interval) {
 	known := r.lost[s]
-	if known == nil {
+	if known == nil && len(lost) > 0 {
 		known = &coverage.Set{}
 		r.lost[s] = known
 	}

@@ -120,16 +120,17 @@ func (s *searcher) watchOthers(ctx context.Context) {
 // heldPositions returns the number of positions that the lane holds, or -1 if the
 // store cannot be read.
 func (s *searcher) heldPositions(ctx context.Context) (n int64) {
-	streams, err := s.r.cfg.Store.Streams(ctx)
-	if err != nil {
-		return -1
-	}
-	covs, err := s.r.cfg.Store.Coverage(ctx, s.r.cfg.Lane, streams)
-	if err != nil {
-		return -1
-	}
-	for _, c := range covs {
-		n += positions(c.Set.Held())
+	for streams, err := range sdk.StreamPages(ctx, s.r.cfg.Store, sdk.StreamQuery{Limit: pageStreams}) {
+		if err != nil {
+			return -1
+		}
+		covs, err := s.r.cfg.Store.Coverage(ctx, s.r.cfg.Lane, streams)
+		if err != nil {
+			return -1
+		}
+		for _, c := range covs {
+			n += positions(c.Set.Held())
+		}
 	}
 	return n
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"github.com/twg-io/twg/sdk/coverage"
 	"github.com/twg-io/twg/sdk/frame"
 	"github.com/twg-io/twg/sdk/ledger"
+	"github.com/twg-io/twg/test/lockstep"
 )
 
 // copyLane is the lane that these tests rebuild.
@@ -41,6 +43,18 @@ func newTableIn(env ledger.Env, n int, rows int64) *table {
 		s.book(copyLane, x, ledger.Delta{Floor: rows})
 	}
 	return s
+}
+
+// ListStreams leaves out every stream that it may.
+func (s *table) ListStreams(ctx context.Context, q sdk.StreamQuery) ([]sdk.Stream, bool, error) {
+	all, err := s.Streams(ctx)
+	if q.Lacking == "" {
+		return all, false, err
+	}
+	return slices.DeleteFunc(all, func(x sdk.Stream) bool {
+		raw, _ := s.Memory.Coverage(ctx, sdk.LaneRaw, []sdk.Stream{x})
+		return !lockstep.Lacks(s.lane(x).Set, raw[0].Set)
+	}), false, err
 }
 
 func (s *table) book(lane string, x sdk.Stream, d ledger.Delta) {

@@ -8248,8 +8248,13 @@ func (x *CompleteWindowsRequest) GetCompletions() []*CompleteWindowRequest {
 	return nil
 }
 
+// Says which streams need not be listed. A store may ignore it.
 type StreamsRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A lane. A stream is not needed if it holds all that raw holds or has pruned.
+	Lacking       string  `protobuf:"bytes,1,opt,name=lacking,proto3" json:"lacking,omitempty"`
+	Limit         uint32  `protobuf:"varint,2,opt,name=limit,proto3" json:"limit,omitempty"` // so many are enough for one call; 0: all
+	After         *Stream `protobuf:"bytes,3,opt,name=after,proto3" json:"after,omitempty"`  // the last one of the previous call, in the store's own order
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8284,10 +8289,32 @@ func (*StreamsRequest) Descriptor() ([]byte, []int) {
 	return file_twg_v1_twg_proto_rawDescGZIP(), []int{108}
 }
 
+func (x *StreamsRequest) GetLacking() string {
+	if x != nil {
+		return x.Lacking
+	}
+	return ""
+}
+
+func (x *StreamsRequest) GetLimit() uint32 {
+	if x != nil {
+		return x.Limit
+	}
+	return 0
+}
+
+func (x *StreamsRequest) GetAfter() *Stream {
+	if x != nil {
+		return x.After
+	}
+	return nil
+}
+
 // Every stream that the store has an epoch or coverage of, in any lane.
 type StreamsResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Streams       []*Stream              `protobuf:"bytes,1,rep,name=streams,proto3" json:"streams,omitempty"`
+	More          bool                   `protobuf:"varint,2,opt,name=more,proto3" json:"more,omitempty"` // some were left out because of limit
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8327,6 +8354,13 @@ func (x *StreamsResponse) GetStreams() []*Stream {
 		return x.Streams
 	}
 	return nil
+}
+
+func (x *StreamsResponse) GetMore() bool {
+	if x != nil {
+		return x.More
+	}
+	return false
 }
 
 // Deletes rows of raw and records, in the same transaction, that their
@@ -9078,10 +9112,14 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x05fence\x18\x02 \x01(\x04R\x05fence\"\x16\n" +
 	"\x14RenewWindowsResponse\"Y\n" +
 	"\x16CompleteWindowsRequest\x12?\n" +
-	"\vcompletions\x18\x01 \x03(\v2\x1d.twg.v1.CompleteWindowRequestR\vcompletions\"\x10\n" +
-	"\x0eStreamsRequest\";\n" +
+	"\vcompletions\x18\x01 \x03(\v2\x1d.twg.v1.CompleteWindowRequestR\vcompletions\"f\n" +
+	"\x0eStreamsRequest\x12\x18\n" +
+	"\alacking\x18\x01 \x01(\tR\alacking\x12\x14\n" +
+	"\x05limit\x18\x02 \x01(\rR\x05limit\x12$\n" +
+	"\x05after\x18\x03 \x01(\v2\x0e.twg.v1.StreamR\x05after\"O\n" +
 	"\x0fStreamsResponse\x12(\n" +
-	"\astreams\x18\x01 \x03(\v2\x0e.twg.v1.StreamR\astreams\"V\n" +
+	"\astreams\x18\x01 \x03(\v2\x0e.twg.v1.StreamR\astreams\x12\x12\n" +
+	"\x04more\x18\x02 \x01(\bR\x04more\"V\n" +
 	"\fPruneRequest\x12-\n" +
 	"\astreams\x18\x01 \x03(\v2\x13.twg.v1.PruneStreamR\astreams\x12\x17\n" +
 	"\adry_run\x18\x02 \x01(\bR\x06dryRun\"o\n" +
@@ -9494,64 +9532,65 @@ var file_twg_v1_twg_proto_depIdxs = []int32{
 	105, // 146: twg.v1.ClaimWindowsResponse.windows:type_name -> twg.v1.RecoveryWindow
 	119, // 147: twg.v1.RenewWindowsRequest.leases:type_name -> twg.v1.WindowLease
 	114, // 148: twg.v1.CompleteWindowsRequest.completions:type_name -> twg.v1.CompleteWindowRequest
-	26,  // 149: twg.v1.StreamsResponse.streams:type_name -> twg.v1.Stream
-	125, // 150: twg.v1.PruneRequest.streams:type_name -> twg.v1.PruneStream
-	26,  // 151: twg.v1.PruneStream.stream:type_name -> twg.v1.Stream
-	127, // 152: twg.v1.PruneResponse.streams:type_name -> twg.v1.PrunedStream
-	26,  // 153: twg.v1.PrunedStream.stream:type_name -> twg.v1.Stream
-	14,  // 154: twg.v1.Plugin.Describe:input_type -> twg.v1.DescribeRequest
-	17,  // 155: twg.v1.Plugin.Configure:input_type -> twg.v1.ConfigureRequest
-	36,  // 156: twg.v1.Source.Run:input_type -> twg.v1.SourceCommand
-	67,  // 157: twg.v1.Sink.Run:input_type -> twg.v1.SinkCommand
-	84,  // 158: twg.v1.Sink.Replay:input_type -> twg.v1.ReplayRequest
-	85,  // 159: twg.v1.Sink.ReplayWindows:input_type -> twg.v1.ReplayWindowsRequest
-	94,  // 160: twg.v1.Sink.Held:input_type -> twg.v1.HeldRequest
-	76,  // 161: twg.v1.Sink.ListRefused:input_type -> twg.v1.ListRefusedRequest
-	74,  // 162: twg.v1.Sink.ReadTable:input_type -> twg.v1.ReadTableRequest
-	90,  // 163: twg.v1.OffsetStore.Acquire:input_type -> twg.v1.AcquireRequest
-	93,  // 164: twg.v1.OffsetStore.Coverage:input_type -> twg.v1.CoverageRequest
-	97,  // 165: twg.v1.OffsetStore.Cursors:input_type -> twg.v1.CursorsRequest
-	99,  // 166: twg.v1.OffsetStore.Record:input_type -> twg.v1.RecordRequest
-	102, // 167: twg.v1.OffsetStore.Floors:input_type -> twg.v1.FloorsRequest
-	106, // 168: twg.v1.OffsetStore.Windows:input_type -> twg.v1.WindowsRequest
-	108, // 169: twg.v1.OffsetStore.PlanWindows:input_type -> twg.v1.PlanWindowsRequest
-	110, // 170: twg.v1.OffsetStore.ClaimWindow:input_type -> twg.v1.ClaimWindowRequest
-	112, // 171: twg.v1.OffsetStore.RenewWindow:input_type -> twg.v1.RenewWindowRequest
-	114, // 172: twg.v1.OffsetStore.CompleteWindow:input_type -> twg.v1.CompleteWindowRequest
-	122, // 173: twg.v1.OffsetStore.Streams:input_type -> twg.v1.StreamsRequest
-	124, // 174: twg.v1.OffsetStore.Prune:input_type -> twg.v1.PruneRequest
-	116, // 175: twg.v1.OffsetStore.ClaimWindows:input_type -> twg.v1.ClaimWindowsRequest
-	118, // 176: twg.v1.OffsetStore.RenewWindows:input_type -> twg.v1.RenewWindowsRequest
-	121, // 177: twg.v1.OffsetStore.CompleteWindows:input_type -> twg.v1.CompleteWindowsRequest
-	15,  // 178: twg.v1.Plugin.Describe:output_type -> twg.v1.DescribeResponse
-	21,  // 179: twg.v1.Plugin.Configure:output_type -> twg.v1.ConfigureResponse
-	37,  // 180: twg.v1.Source.Run:output_type -> twg.v1.SourceEvent
-	68,  // 181: twg.v1.Sink.Run:output_type -> twg.v1.SinkEvent
-	87,  // 182: twg.v1.Sink.Replay:output_type -> twg.v1.ReplayEvent
-	87,  // 183: twg.v1.Sink.ReplayWindows:output_type -> twg.v1.ReplayEvent
-	95,  // 184: twg.v1.Sink.Held:output_type -> twg.v1.CoverageResponse
-	77,  // 185: twg.v1.Sink.ListRefused:output_type -> twg.v1.RefusedRecord
-	75,  // 186: twg.v1.Sink.ReadTable:output_type -> twg.v1.TableValues
-	91,  // 187: twg.v1.OffsetStore.Acquire:output_type -> twg.v1.AcquireResponse
-	95,  // 188: twg.v1.OffsetStore.Coverage:output_type -> twg.v1.CoverageResponse
-	98,  // 189: twg.v1.OffsetStore.Cursors:output_type -> twg.v1.CursorsResponse
-	101, // 190: twg.v1.OffsetStore.Record:output_type -> twg.v1.RecordResponse
-	103, // 191: twg.v1.OffsetStore.Floors:output_type -> twg.v1.FloorsResponse
-	107, // 192: twg.v1.OffsetStore.Windows:output_type -> twg.v1.WindowsResponse
-	109, // 193: twg.v1.OffsetStore.PlanWindows:output_type -> twg.v1.PlanWindowsResponse
-	111, // 194: twg.v1.OffsetStore.ClaimWindow:output_type -> twg.v1.ClaimWindowResponse
-	113, // 195: twg.v1.OffsetStore.RenewWindow:output_type -> twg.v1.RenewWindowResponse
-	115, // 196: twg.v1.OffsetStore.CompleteWindow:output_type -> twg.v1.CompleteWindowResponse
-	123, // 197: twg.v1.OffsetStore.Streams:output_type -> twg.v1.StreamsResponse
-	126, // 198: twg.v1.OffsetStore.Prune:output_type -> twg.v1.PruneResponse
-	117, // 199: twg.v1.OffsetStore.ClaimWindows:output_type -> twg.v1.ClaimWindowsResponse
-	120, // 200: twg.v1.OffsetStore.RenewWindows:output_type -> twg.v1.RenewWindowsResponse
-	115, // 201: twg.v1.OffsetStore.CompleteWindows:output_type -> twg.v1.CompleteWindowResponse
-	178, // [178:202] is the sub-list for method output_type
-	154, // [154:178] is the sub-list for method input_type
-	154, // [154:154] is the sub-list for extension type_name
-	154, // [154:154] is the sub-list for extension extendee
-	0,   // [0:154] is the sub-list for field type_name
+	26,  // 149: twg.v1.StreamsRequest.after:type_name -> twg.v1.Stream
+	26,  // 150: twg.v1.StreamsResponse.streams:type_name -> twg.v1.Stream
+	125, // 151: twg.v1.PruneRequest.streams:type_name -> twg.v1.PruneStream
+	26,  // 152: twg.v1.PruneStream.stream:type_name -> twg.v1.Stream
+	127, // 153: twg.v1.PruneResponse.streams:type_name -> twg.v1.PrunedStream
+	26,  // 154: twg.v1.PrunedStream.stream:type_name -> twg.v1.Stream
+	14,  // 155: twg.v1.Plugin.Describe:input_type -> twg.v1.DescribeRequest
+	17,  // 156: twg.v1.Plugin.Configure:input_type -> twg.v1.ConfigureRequest
+	36,  // 157: twg.v1.Source.Run:input_type -> twg.v1.SourceCommand
+	67,  // 158: twg.v1.Sink.Run:input_type -> twg.v1.SinkCommand
+	84,  // 159: twg.v1.Sink.Replay:input_type -> twg.v1.ReplayRequest
+	85,  // 160: twg.v1.Sink.ReplayWindows:input_type -> twg.v1.ReplayWindowsRequest
+	94,  // 161: twg.v1.Sink.Held:input_type -> twg.v1.HeldRequest
+	76,  // 162: twg.v1.Sink.ListRefused:input_type -> twg.v1.ListRefusedRequest
+	74,  // 163: twg.v1.Sink.ReadTable:input_type -> twg.v1.ReadTableRequest
+	90,  // 164: twg.v1.OffsetStore.Acquire:input_type -> twg.v1.AcquireRequest
+	93,  // 165: twg.v1.OffsetStore.Coverage:input_type -> twg.v1.CoverageRequest
+	97,  // 166: twg.v1.OffsetStore.Cursors:input_type -> twg.v1.CursorsRequest
+	99,  // 167: twg.v1.OffsetStore.Record:input_type -> twg.v1.RecordRequest
+	102, // 168: twg.v1.OffsetStore.Floors:input_type -> twg.v1.FloorsRequest
+	106, // 169: twg.v1.OffsetStore.Windows:input_type -> twg.v1.WindowsRequest
+	108, // 170: twg.v1.OffsetStore.PlanWindows:input_type -> twg.v1.PlanWindowsRequest
+	110, // 171: twg.v1.OffsetStore.ClaimWindow:input_type -> twg.v1.ClaimWindowRequest
+	112, // 172: twg.v1.OffsetStore.RenewWindow:input_type -> twg.v1.RenewWindowRequest
+	114, // 173: twg.v1.OffsetStore.CompleteWindow:input_type -> twg.v1.CompleteWindowRequest
+	122, // 174: twg.v1.OffsetStore.Streams:input_type -> twg.v1.StreamsRequest
+	124, // 175: twg.v1.OffsetStore.Prune:input_type -> twg.v1.PruneRequest
+	116, // 176: twg.v1.OffsetStore.ClaimWindows:input_type -> twg.v1.ClaimWindowsRequest
+	118, // 177: twg.v1.OffsetStore.RenewWindows:input_type -> twg.v1.RenewWindowsRequest
+	121, // 178: twg.v1.OffsetStore.CompleteWindows:input_type -> twg.v1.CompleteWindowsRequest
+	15,  // 179: twg.v1.Plugin.Describe:output_type -> twg.v1.DescribeResponse
+	21,  // 180: twg.v1.Plugin.Configure:output_type -> twg.v1.ConfigureResponse
+	37,  // 181: twg.v1.Source.Run:output_type -> twg.v1.SourceEvent
+	68,  // 182: twg.v1.Sink.Run:output_type -> twg.v1.SinkEvent
+	87,  // 183: twg.v1.Sink.Replay:output_type -> twg.v1.ReplayEvent
+	87,  // 184: twg.v1.Sink.ReplayWindows:output_type -> twg.v1.ReplayEvent
+	95,  // 185: twg.v1.Sink.Held:output_type -> twg.v1.CoverageResponse
+	77,  // 186: twg.v1.Sink.ListRefused:output_type -> twg.v1.RefusedRecord
+	75,  // 187: twg.v1.Sink.ReadTable:output_type -> twg.v1.TableValues
+	91,  // 188: twg.v1.OffsetStore.Acquire:output_type -> twg.v1.AcquireResponse
+	95,  // 189: twg.v1.OffsetStore.Coverage:output_type -> twg.v1.CoverageResponse
+	98,  // 190: twg.v1.OffsetStore.Cursors:output_type -> twg.v1.CursorsResponse
+	101, // 191: twg.v1.OffsetStore.Record:output_type -> twg.v1.RecordResponse
+	103, // 192: twg.v1.OffsetStore.Floors:output_type -> twg.v1.FloorsResponse
+	107, // 193: twg.v1.OffsetStore.Windows:output_type -> twg.v1.WindowsResponse
+	109, // 194: twg.v1.OffsetStore.PlanWindows:output_type -> twg.v1.PlanWindowsResponse
+	111, // 195: twg.v1.OffsetStore.ClaimWindow:output_type -> twg.v1.ClaimWindowResponse
+	113, // 196: twg.v1.OffsetStore.RenewWindow:output_type -> twg.v1.RenewWindowResponse
+	115, // 197: twg.v1.OffsetStore.CompleteWindow:output_type -> twg.v1.CompleteWindowResponse
+	123, // 198: twg.v1.OffsetStore.Streams:output_type -> twg.v1.StreamsResponse
+	126, // 199: twg.v1.OffsetStore.Prune:output_type -> twg.v1.PruneResponse
+	117, // 200: twg.v1.OffsetStore.ClaimWindows:output_type -> twg.v1.ClaimWindowsResponse
+	120, // 201: twg.v1.OffsetStore.RenewWindows:output_type -> twg.v1.RenewWindowsResponse
+	115, // 202: twg.v1.OffsetStore.CompleteWindows:output_type -> twg.v1.CompleteWindowResponse
+	179, // [179:203] is the sub-list for method output_type
+	155, // [155:179] is the sub-list for method input_type
+	155, // [155:155] is the sub-list for extension type_name
+	155, // [155:155] is the sub-list for extension extendee
+	0,   // [0:155] is the sub-list for field type_name
 }
 
 func init() { file_twg_v1_twg_proto_init() }

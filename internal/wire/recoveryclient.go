@@ -11,14 +11,6 @@ import (
 // recoveryClient is a sink's sdk.RecoveryStore over a connection.
 type recoveryClient struct{ storeClient }
 
-func (s recoveryClient) Streams(ctx context.Context) ([]sdk.Stream, error) {
-	r, err := s.pb.Streams(ctx, &twgpb.StreamsRequest{})
-	if err != nil {
-		return nil, fromStatus("list streams", err)
-	}
-	return fromStreams(r.Streams)
-}
-
 func (s recoveryClient) Floors(ctx context.Context, lane string, streams []sdk.Stream) ([]sdk.Floors, error) {
 	r, err := s.pb.Floors(ctx, &twgpb.FloorsRequest{Lane: lane, Streams: toStreams(streams)})
 	if err != nil {

@@ -34,13 +34,6 @@ func answer[R proto.Message](s storeServer, f func(sdk.RecoveryStore) (R, error)
 	return r, nil
 }
 
-func (s storeServer) Streams(ctx context.Context, _ *twgpb.StreamsRequest) (*twgpb.StreamsResponse, error) {
-	return answer(s, func(store sdk.RecoveryStore) (*twgpb.StreamsResponse, error) {
-		got, err := store.Streams(ctx)
-		return &twgpb.StreamsResponse{Streams: toStreams(got)}, err
-	})
-}
-
 func (s storeServer) Floors(ctx context.Context, r *twgpb.FloorsRequest) (*twgpb.FloorsResponse, error) {
 	return answer(s, func(store sdk.RecoveryStore) (*twgpb.FloorsResponse, error) {
 		streams, err := fromStreams(r.Streams)

@@ -77,6 +77,19 @@ func (s *fakeSink) Streams(ctx context.Context) ([]sdk.Stream, error) {
 	return out, err
 }
 
+func (s *fakeSink) ListStreams(ctx context.Context, q sdk.StreamQuery) ([]sdk.Stream, bool, error) {
+	out, err := s.Streams(ctx)
+	switch {
+	case s.wrong("onepage") && q.Limit > 0:
+		out = out[:q.Limit]
+	case s.wrong("overlookspruned") && q.Lacking != "":
+		if raw, _ := s.store().Coverage(ctx, sdk.LaneRaw, out); len(raw[0].Set.Held()) == 0 {
+			out = nil
+		}
+	}
+	return out, false, err
+}
+
 func (s *fakeSink) Floors(ctx context.Context, lane string, streams []sdk.Stream) ([]sdk.Floors, error) {
 	return s.store().Floors(ctx, lane, streams)
 }

@@ -157,6 +157,7 @@ func TestWrongSinksFail(t *testing.T) {
 		{"twoepochs", "", "acquire-twice"}, {"recordsany", "", "record-rejected"}, {"oldest", "", "claim-order"}, {"anyversion", "", "claim-watched"},
 		{"falsealarm", "", "complete-rest"}, {"alarmstays", "", "withdraw"}, {"falsealarm", "", "withdraw"}, {"keepsreason", "", "prune-void"}, {"nofloor", "", "prune-void"},
 		{"anywindow", "", "bulk-claim"}, {"firstonly", "", "bulk-renew"}, {"firstonly", "", "bulk-complete"}, {"firstonly", "", "bulk-replay"},
+		{"onepage", "", "stream-pages"}, {"overlookspruned", "", "streams-lacking"},
 	}
 	t.Setenv("LC_FAKE", "name")
 	mustFail(t, "describe", func(t testing.TB) error {

@@ -15,6 +15,8 @@ var recoveryCases = []testCase[*sinkRig]{
 	{"replay", "Replay gives back rows and ids as they were written, in position order, in bounded frames, and says what it has read: what is held, never more.", replayable, sinkReplay},
 	{"replay-held", "What is held and has no rows belongs to what is read; a hole and a stream that is not known do not.", replayable, sinkReplayHeld},
 	{"streams", "Streams lists every stream that has an epoch, or coverage in any lane.", recoveryStore, sinkStreams},
+	{"stream-pages", "A StreamLister's pages have every stream once.", recoveryStore, sinkStreamPages},
+	{"streams-lacking", "A StreamLister leaves out no stream of which raw holds or has pruned a position that the lane does not hold.", recoveryStore, sinkStreamsLacking},
 	{"lane-coverage", "A lane's coverage is a union, apart from that of other lanes, needs no epoch, and survives kill -9; held wins over set aside; an epoch that is given is checked.", recoveryStore, sinkLaneCoverage},
 	{"lane-lost", "What a lane has lost is taken off what it holds, and is not set aside again, before what is held is added; it survives kill -9.", recoveryStore, sinkLaneLost},
 	{"own-coverage", "Held has what a secondary answered as durable, spans without a row too, and not the rows that were left out; it survives kill -9.", ownCoverage, sinkOwnCoverage},

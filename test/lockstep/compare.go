@@ -47,6 +47,9 @@ func (p *pair) compareAll() {
 		p.compareFloors(lane)
 		p.compareWindows(lane)
 	}
+	for _, lane := range p.lanes {
+		p.compareLacking(lane)
+	}
 	p.compareCursors()
 	p.same("streams", func(s sdk.RecoveryStore) (any, error) {
 		all, err := s.Streams(p.t.Context())

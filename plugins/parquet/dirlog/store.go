@@ -118,6 +118,16 @@ func (l *Log) Streams(ctx context.Context) ([]sdk.Stream, error) {
 	return out, linklog.OpError("list streams of "+l.Path(), err)
 }
 
+// RawExtents returns a range of each stream that contains all that is held or was pruned.
+func (l *Log) RawExtents(ctx context.Context) ([]sdk.Window, error) {
+	var out []sdk.Window
+	err := l.log.Current(ctx, func() error {
+		out = l.st.RawExtents()
+		return nil
+	})
+	return out, linklog.OpError("list streams of "+l.Path(), err)
+}
+
 // RawFloors returns, for each stream, the position below which it was pruned.
 func (l *Log) RawFloors(ctx context.Context, streams []sdk.Stream) ([]int64, error) {
 	var out []int64

@@ -33,6 +33,12 @@ func (s *Store) Streams(ctx context.Context) (out []sdk.Stream, err error) {
 	return out, err
 }
 
+// Lacked returns the streams of the ranges that a lane does not hold whole.
+func (s *Store) Lacked(ctx context.Context, lane string, ranges []sdk.Window) (out []sdk.Stream, err error) {
+	err = s.read(ctx, "read coverage of lane "+lane, func(st *state) { out = st.Lacked(lane, ranges) })
+	return out, err
+}
+
 // Record adds to a lane's coverage and raises its live floors. Epochs are in the
 // other log, so the caller checks them.
 func (s *Store) Record(ctx context.Context, lane string, records []sdk.CoverageRecord) error {

@@ -12,6 +12,7 @@ var (
 	_ sdk.RecoveryStore = (*Sink)(nil)
 	_ sdk.Replayer      = (*Sink)(nil)
 	_ sdk.BulkStore     = (*Sink)(nil)
+	_ sdk.StreamLister  = (*Sink)(nil)
 )
 
 // Acquire implements sdk.OffsetStore.
@@ -86,6 +87,21 @@ func (s *Sink) Streams(ctx context.Context) ([]sdk.Stream, error) {
 		}
 	}
 	return out, err
+}
+
+// ListStreams implements sdk.StreamLister. It ignores q.Limit: the streams are in memory
+// and in no order, so each page would cost as much as all.
+func (s *Sink) ListStreams(ctx context.Context, q sdk.StreamQuery) (out []sdk.Stream, more bool, err error) {
+	if q.Lacking == "" {
+		out, err = s.Streams(ctx)
+		return out, false, err
+	}
+	raw, err := withLog(ctx, s, reading, func(l *dirlog.Log) ([]sdk.Window, error) { return l.RawExtents(ctx) })
+	if err != nil {
+		return nil, false, err
+	}
+	out, err = withLanes(ctx, s, readingLanes, func(st *lanes.Store) ([]sdk.Stream, error) { return st.Lacked(ctx, q.Lacking, raw) })
+	return out, false, err
 }
 
 // Floors implements sdk.RecoveryStore.

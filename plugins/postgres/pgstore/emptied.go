@@ -30,7 +30,7 @@ func (st *Store) replaced(empty bool) error {
 // pruneAll records that every stream was pruned up to its first hole. What was
 // held beyond that hole will be read again, along with the hole.
 func (st *Store) pruneAll(ctx context.Context, tx pgx.Tx) error {
-	streams, err := st.Streams(ctx, tx.Conn())
+	streams, err := st.Streams(ctx, tx.Conn(), sdk.StreamQuery{})
 	if err != nil {
 		return err
 	}

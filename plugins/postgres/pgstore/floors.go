@@ -48,17 +48,3 @@ func (st *Store) Floors(ctx context.Context, conn *pgx.Conn, lane string, stream
 	}
 	return out, nil
 }
-
-// Streams returns the streams that have an epoch, or coverage in any lane.
-func (st *Store) Streams(ctx context.Context, conn *pgx.Conn) ([]sdk.Stream, error) {
-	rows, err := conn.Query(ctx, st.t.expand(`select s.cluster, s.topic, s.incarnation, s.partition from {streams} s
-		where s.target = $1 and (s.epoch > 0 or exists (select from {coverage} c where c.stream = s.id)) order by 1, 2, 3, 4`), st.target)
-	if err != nil {
-		return nil, fmt.Errorf("list streams: %w", err)
-	}
-	out, err := pgx.CollectRows(rows, pgx.RowToStructByPos[sdk.Stream])
-	if err != nil {
-		return nil, fmt.Errorf("list streams: %w", err)
-	}
-	return out, nil
-}

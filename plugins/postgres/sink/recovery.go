@@ -9,15 +9,24 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-var _ sdk.BulkStore = (*Sink)(nil)
+var (
+	_ sdk.BulkStore    = (*Sink)(nil)
+	_ sdk.StreamLister = (*Sink)(nil)
+)
 
 // Streams implements sdk.RecoveryStore.
-func (s *Sink) Streams(ctx context.Context) (out []sdk.Stream, err error) {
+func (s *Sink) Streams(ctx context.Context) ([]sdk.Stream, error) {
+	out, _, err := s.ListStreams(ctx, sdk.StreamQuery{})
+	return out, err
+}
+
+// ListStreams implements sdk.StreamLister.
+func (s *Sink) ListStreams(ctx context.Context, q sdk.StreamQuery) (out []sdk.Stream, more bool, err error) {
 	err = s.call(ctx, &s.lanes, func(o *opened) (err error) {
-		out, err = o.store.Streams(ctx, o.conn)
+		out, err = o.store.Streams(ctx, o.conn, q)
 		return err
 	})
-	return out, err
+	return out, q.Limit > 0 && len(out) == q.Limit, err
 }
 
 // Floors implements sdk.RecoveryStore.

@@ -1,0 +1,73 @@
+//go:build services
+
+package sink
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/twg-io/twg/sdk"
+)
+
+func TestAForgottenStreamIsClaimedAgain(t *testing.T) {
+	r := newRig(t, shared)
+	s := r.sink()
+	ses, epoch := r.open(s), r.acquire(s, "host", streamA)[0]
+	ses.deliver(span(t, epoch, 0, 10))
+	r.writeFiles(s, ses, maxStates)
+	r.exec("delete from _twg.backends")
+	ses.deliver(span(t, epoch, 5, 20))
+	if got, rows := r.held(s, streamA), r.rows(); got != held(0, 20) || rows != maxStates+20 {
+		t.Errorf("held %s and %d rows", got, rows)
+	}
+	if n := r.number("select count(*) from _twg.backends"); n != 1 {
+		t.Errorf("%d streams were claimed again, want the one", n)
+	}
+}
+
+// writeFiles writes one row of each of n streams, all through the first connection.
+func (r *rig) writeFiles(s *Sink, ses *session, n int) {
+	streams, pieces := make([]sdk.Stream, n), make([]piece, n)
+	for i := range streams {
+		streams[i] = sdk.Stream{Cluster: "c", Topic: string(rune('\u4e00' + i)), Partition: streamA.Partition}
+	}
+	for i, epoch := range r.acquire(s, "host", streams...) {
+		pieces[i] = piece{stream: streams[i], epoch: epoch, next: 1}
+	}
+	ses.deliver(batchOf(r.t, pieces...))
+}
+
+func TestListingReadsFewRowsForEachStream(t *testing.T) {
+	const streams = 1002
+	for name, analyze := range map[string]string{"without statistics": "select", "with those of a few streams": "analyze"} {
+		t.Run(name, func(t *testing.T) {
+			r := newRig(t, shared)
+			s := r.sink()
+			ses := r.open(s)
+			r.useStreams(s, ses, 0, 2)
+			r.exec(analyze)
+			for range 8 { // from the sixth call, the server may keep a plan
+				r.wantPages(s, sdk.StreamQuery{Lacking: "new", Limit: 1}, 1, 1)
+			}
+			r.useStreams(s, ses, 2, streams-2)
+			r.wantPages(s, sdk.StreamQuery{Lacking: "copy", Limit: 1})
+			r.wantPages(s, sdk.StreamQuery{Lacking: "new", Limit: 501}, 501, 501)
+			r.wantPages(s, sdk.StreamQuery{Limit: 10}, append(slices.Repeat([]int{10}, 100), 2)...)
+			if n := r.rowsReadInStore(2*streams) / streams; n > 60 {
+				t.Errorf("%d rows were read for each stream", n)
+			}
+		})
+	}
+}
+
+func (r *rig) wantPages(s *Sink, q sdk.StreamQuery, sizes ...int) {
+	r.t.Helper()
+	var got []int
+	for page, err := range sdk.StreamPages(r.t.Context(), s, q) {
+		r.fatal(err)
+		got = append(got, len(page))
+	}
+	if !slices.Equal(got, sizes) {
+		r.t.Errorf("%+v gave pages of %v, want %v", q, got, sizes)
+	}
+}
