@@ -95,6 +95,10 @@ func (codec) ID(f *footer.Footer) [16]byte              { return f.CommitID }
 func (codec) IsCheckpoint(f *footer.Footer) bool        { return f.Kind == footer.Checkpoint }
 func (codec) Write(w io.Writer, f *footer.Footer) error { return rawfile.Empty(w, f) }
 
+func (codec) Entries(f *footer.Footer) int {
+	return len(f.Spans) + len(f.Voids) + len(f.Epochs) + len(f.Cursors)
+}
+
 func (codec) Read(r io.ReaderAt, size int64) (*footer.Footer, error) {
 	f, err := footer.Read(r, size)
 	if err == nil && f.Typed != nil {

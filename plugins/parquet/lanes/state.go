@@ -31,6 +31,7 @@ func (holder) Read(r io.ReaderAt, n int64) (*entry, error) { return decode(r, n)
 func (holder) Write(w io.Writer, e *entry) error           { return encode(w, e) }
 func (holder) ID(e *entry) [16]byte                        { return e.id }
 func (holder) IsCheckpoint(e *entry) bool                  { return e.checkpoint }
+func (holder) Entries(e *entry) int                        { return len(e.Deltas) + len(e.Windows) + len(e.Gone) }
 func (h holder) Reset()                                    { *h.state = *newState() }
 func (h holder) Whole() *entry                             { return h.whole() }
 

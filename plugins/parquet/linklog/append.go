@@ -81,7 +81,7 @@ func (l *Log[C]) append(ctx context.Context, b Build[C]) error {
 		if err := l.usable(ctx); err != nil {
 			return err
 		}
-		if l.last-l.checkpoint.Load() >= l.Every {
+		if l.checkpointDue() {
 			if err := l.appendOnce(ctx, l.buildCheckpoint); err != nil && !errors.Is(err, errRace) {
 				return fmt.Errorf("write checkpoint: %w", err)
 			}
@@ -120,8 +120,6 @@ func (l *Log[C]) appendOnce(ctx context.Context, b Build[C]) error {
 	_ = t.unname()
 	return l.syncDir()
 }
-
-func (l *Log[C]) buildCheckpoint() (*Temp, C, error) { return l.Plain(l.codec.Whole()) }
 
 // Plain builds a commit that has no data besides.
 func (l *Log[C]) Plain(c C) (*Temp, C, error) {

@@ -24,6 +24,8 @@ type Codec[C any] interface {
 	ID(c C) [16]byte
 	// IsCheckpoint: c holds the whole state.
 	IsCheckpoint(c C) bool
+	// Entries is about how long c takes to read: a number of ranges, epochs and the like.
+	Entries(c C) int
 	// Reset empties the state.
 	Reset()
 	// Apply adds a commit. An error means that it cannot have been written by

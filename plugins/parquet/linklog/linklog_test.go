@@ -27,6 +27,7 @@ func (*sums) Suffix() string             { return ".sum" }
 func (*sums) Repair() string             { return "or do not" }
 func (*sums) ID(n number) [16]byte       { return n.UID }
 func (*sums) IsCheckpoint(n number) bool { return n.Checkpoint }
+func (*sums) Entries(n number) int       { return n.N }
 func (s *sums) Reset()                   { s.sum = 0 }
 
 func (*sums) Read(r io.ReaderAt, size int64) (n number, err error) {

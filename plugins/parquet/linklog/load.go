@@ -35,7 +35,7 @@ func (l *Log[C]) readBack(newest uint64) (back []C, _ error) {
 }
 
 func (l *Log[C]) applyAll(newest uint64, back []C) error {
-	l.last, l.previous = newest-uint64(len(back)), 0
+	l.last, l.previous, l.unpaid = newest-uint64(len(back)), 0, 0
 	l.checkpoint.Store(0)
 	for _, c := range slices.Backward(back) {
 		if err := l.apply(c); err != nil {

@@ -11,10 +11,6 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// CheckpointEvery is how many commits may follow a checkpoint before the next
-// commit has to be one.
-const CheckpointEvery = 128
-
 // Log is a directory that is a log. Methods may be called from any goroutine,
 // but for those that say otherwise.
 type Log[C any] struct {
@@ -33,6 +29,7 @@ type Log[C any] struct {
 	newest     C             // commit last
 	checkpoint atomic.Uint64 // the newest one; 0: none. Written under mu.
 	previous   uint64        // the checkpoint before it, if it was read
+	unpaid     int           // the checkpoint's entries, less those of the commits since
 	tidied     uint64        // what lies below was removed
 	synced     uint64        // commits up to here are covered by a directory fsync
 	broken     error         // set once, and the end of this Log

@@ -80,9 +80,7 @@ func (l *Log[C]) apply(c C) error {
 	}
 	l.last++
 	l.newest = c
-	if l.codec.IsCheckpoint(c) {
-		l.previous = l.checkpoint.Swap(l.last)
-	}
+	l.weigh(c)
 	return nil
 }
 
