@@ -15,7 +15,8 @@ type Contract struct {
 	// Topics are those known to use the contract. A pattern can bring more.
 	Topics []string `json:"topics,omitempty"`
 	// Indivisible says that a row may sum up its whole span. A sink that holds only some
-	// of a span's records writes nothing of it, and answers Retryable.
+	// of a span's records writes nothing of it, and answers Retryable or ends the session
+	// with such an error.
 	Indivisible bool `json:"indivisible,omitempty"`
 }
 

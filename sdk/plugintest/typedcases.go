@@ -16,10 +16,13 @@ var typedCases = []testCase[*typedRig]{
 	{"order", "A sink that upserts writes a span only where its coverage ends, and skips what it holds.", upserts, typedOrder},
 	{"order-secondary", "So it does as a secondary, and its inventory says where it goes on.", func(c sdk.Capabilities) bool { return c.Upserts && c.OwnCoverage }, typedOrderAsSecondary},
 	{"retry-order", "A retry neither overwrites a newer row nor brings back a deleted one.", func(c sdk.Capabilities) bool { return c.Upserts && keepsRefused(c) }, typedRetryOrder},
+	{"indivisible", "With an indivisible contract, a secondary that can be read back writes nothing of a span that it holds in part.", countsExactly, typedIndivisible},
 }
 
 func keepsRefused(c sdk.Capabilities) bool { return c.KeepsRefused && c.RefusedIn == "" }
 func upserts(c sdk.Capabilities) bool      { return c.Upserts }
+
+func countsExactly(c sdk.Capabilities) bool { return c.ReadsTables && c.OwnCoverage && !c.Upserts }
 
 func typedCapabilities(r *typedRig) {
 	if r.start(); !r.caps.Typed() || r.caps.Replayable {
@@ -49,6 +52,14 @@ func (s *sinkSession) answerTo(b *sdk.Batch) sdk.Outcome {
 func (s *sinkSession) turnsDown(b *sdk.Batch) {
 	if o := s.answerTo(b); o.Kind != sdk.Retryable {
 		failf("[%d,%d) is %s, want retryable", o.From, o.Next, o.Kind)
+	}
+}
+
+// turnsDownOrFails also accepts a session that ends with a retryable error.
+func (s *sinkSession) turnsDownOrFails(b *sdk.Batch) {
+	err := attempt(func() { s.turnsDown(b) })
+	if ended := s.why(nil); err != nil && (ended == nil || sdk.KindOf(ended) != sdk.KindRetryable) {
+		failf("%w", err)
 	}
 }
 
@@ -118,4 +129,15 @@ func typedRetryOrder(r *typedRig) {
 	r.retry(1, "1=mended 2=mended 3=mended")
 	r.wantRows("1=newer 3=mended")
 	r.wantRefused(sdk.RefusedQuery{}, "")
+}
+
+func typedIndivisible(r *typedRig) {
+	r.role, r.contracts[0].Indivisible = sdk.RoleSecondary, true
+	s := r.open()
+	s.deliver(r.skeleton(0, "1=a 2=b"))
+	s.turnsDownOrFails(r.skeleton(1, "2=b 3=c"))
+	r.wantRows("1=a 2=b")
+	r.restart()
+	r.open().deliver(r.skeleton(1, "2=b"), r.skeleton(2, "3=c"))
+	r.wantRows("1=a 2=b 3=c")
 }
