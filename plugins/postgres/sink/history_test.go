@@ -39,17 +39,21 @@ func (r *rig) writeFiles(s *Sink, ses *session, n int) {
 
 func TestListingReadsFewRowsForEachStream(t *testing.T) {
 	const streams = 1002
-	for name, analyze := range map[string]string{"without statistics": "select", "with those of a few streams": "analyze"} {
+	for name, analyzeAt := range map[string]int{"without statistics": 0, "with those of a few streams": 2, "with those of all": streams} {
 		t.Run(name, func(t *testing.T) {
 			r := newRig(t, shared)
 			s := r.sink()
 			ses := r.open(s)
-			r.useStreams(s, ses, 0, 2)
-			r.exec(analyze)
+			use := func(from, next int) {
+				if r.useStreams(s, ses, from, next-from); next == analyzeAt {
+					r.exec("analyze")
+				}
+			}
+			use(0, 2)
 			for range 8 { // from the sixth call, the server may keep a plan
 				r.wantPages(s, sdk.StreamQuery{Lacking: "new", Limit: 1}, 1, 1)
 			}
-			r.useStreams(s, ses, 2, streams-2)
+			use(2, streams)
 			r.wantPages(s, sdk.StreamQuery{Lacking: "copy", Limit: 1})
 			r.wantPages(s, sdk.StreamQuery{Lacking: "new", Limit: 501}, 501, 501)
 			r.wantPages(s, sdk.StreamQuery{Limit: 10}, append(slices.Repeat([]int{10}, 100), 2)...)
