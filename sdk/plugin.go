@@ -145,6 +145,8 @@ type Capabilities struct {
 	WholeFrames bool
 	// ReadsTables: a typed sink can read its rows back (TableReader).
 	ReadsTables bool
+	// FixedTables: a typed sink's table for a row depends on its contract alone, not on its topic.
+	FixedTables bool
 	// MaxBatchBytes bounds one batch's frame; zero: the transport's limit.
 	MaxBatchBytes int64
 	// HoldsUntilClose: receipts come when a file, not a batch, is complete;

@@ -65,7 +65,7 @@ func (r workerRecoverer) worker(stop <-chan struct{}) *recovery.Worker {
 	sink := r.tables.Wrap(r.sink, typed.Use{Path: typed.Rebuild, Room: c.Budget})
 	return recovery.New(recovery.Config{
 		Lane: r.lane, Pipeline: r.pipeline, Owner: r.owner, Raw: r.raw, Store: r.store, Sink: sink, DurableFlush: r.caps.FlushesLater(), Limits: r.limits,
-		Bulk: sdk.BulkOf(r.store, r.rawCaps), RawInFiles: r.rawCaps.HoldsUntilClose, SinkInFiles: r.caps.HoldsUntilClose, Typed: r.tables != nil,
+		Bulk: sdk.BulkOf(r.store, r.rawCaps), RawInFiles: r.rawCaps.HoldsUntilClose, SinkInFiles: r.caps.HoldsUntilClose, TablePerTopic: r.caps.Typed() && !r.caps.FixedTables,
 		OwnCoverage: r.caps.OwnCoverage, InOrder: recovery.InOrder(r.sink, r.caps), Blocked: r.tables.Blocked,
 		WindowRows: c.WindowRows, WindowDuration: c.WindowDuration, LeaseTTL: c.LeaseTTL, Budget: c.Budget, Interval: c.Interval,
 		Attempts: r.tables.Attempts(r.attempts), Stop: stop, Logger: r.log,

@@ -34,7 +34,7 @@ func (sec *secondaries) addWorkers() {
 		}
 		w := recovery.New(recovery.Config{
 			Lane: s.Name, Pipeline: sec.cfg.Name, Owner: sec.cfg.Owner, Raw: raw, Store: store, Sink: sec.recoverySink(s), DurableFlush: s.Caps.FlushesLater(), Limits: sec.cfg.Limits,
-			Bulk: sdk.BulkOf(store, sec.cfg.SinkCaps), RawInFiles: sec.cfg.SinkCaps.HoldsUntilClose, SinkInFiles: s.Caps.HoldsUntilClose, Typed: s.Tables != nil,
+			Bulk: sdk.BulkOf(store, sec.cfg.SinkCaps), RawInFiles: sec.cfg.SinkCaps.HoldsUntilClose, SinkInFiles: s.Caps.HoldsUntilClose, TablePerTopic: s.Caps.Typed() && !s.Caps.FixedTables,
 			OwnCoverage: s.Caps.OwnCoverage, Check: check, InOrder: recovery.InOrder(s.Recovery, s.Caps), Blocked: s.Tables.Blocked,
 			WindowRows: cmp.Or(c.WindowRows, DefaultWindowRows), WindowDuration: cmp.Or(c.WindowDuration, DefaultWindowDuration),
 			LeaseTTL: cmp.Or(c.LeaseTTL, DefaultLeaseTTL), Budget: cmp.Or(c.Budget, DefaultRecoveryBudget),

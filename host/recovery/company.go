@@ -65,7 +65,7 @@ func (r *Worker) choose(first *sdk.RecoveryWindow, queue []sdk.RecoveryWindow) (
 		if streams[w.Stream] || !r.free(w) || r.groupSize(w) != size {
 			continue
 		}
-		if w.Stream.Topic != first.Stream.Topic && r.cfg.Typed && r.cfg.SinkInFiles {
+		if w.Stream.Topic != first.Stream.Topic && r.cfg.TablePerTopic && r.cfg.SinkInFiles {
 			if mixed+r.records(w) > maxMixed {
 				continue
 			}

@@ -117,7 +117,7 @@ func TestWhatRawRepeatsIsSentOnce(t *testing.T) {
 
 func TestTypedFilesGetFewRecordsOfOtherTopicsInAGroup(t *testing.T) {
 	r, _ := groupWorker(t, newTable(0, 0), durable)
-	r.cfg.Typed, r.cfg.SinkInFiles, r.cfg.RawInFiles = true, true, true
+	r.cfg.TablePerTopic, r.cfg.SinkInFiles, r.cfg.RawInFiles = true, true, true
 	var ws []sdk.RecoveryWindow
 	for i, w := range []struct {
 		topic string

@@ -24,8 +24,8 @@ type Config struct {
 	Sink sdk.Sink
 	// SinkInFiles means that it answers only when a file is complete, so each flush makes one.
 	SinkInFiles bool
-	// Typed means that it takes tables, of which it may have one for each topic.
-	Typed bool
+	// TablePerTopic means that it is typed, and may have a table for each topic.
+	TablePerTopic bool
 	// DurableFlush means that writes count only once the sink reports them flushed.
 	DurableFlush bool
 	// OwnCoverage means that the sink tracks its own coverage, so it is also sent

@@ -1437,6 +1437,8 @@ type Capabilities struct {
 	WholeFrames bool `protobuf:"varint,31,opt,name=whole_frames,json=wholeFrames,proto3" json:"whole_frames,omitempty"`
 	// Of a typed sink: it serves ReadTable.
 	ReadsTables bool `protobuf:"varint,33,opt,name=reads_tables,json=readsTables,proto3" json:"reads_tables,omitempty"`
+	// Of a typed sink: a row's table depends on its contract alone, not on its topic.
+	FixedTables bool `protobuf:"varint,44,opt,name=fixed_tables,json=fixedTables,proto3" json:"fixed_tables,omitempty"`
 	// For people: how the sink's target behaves.
 	Notes []string `protobuf:"bytes,32,rep,name=notes,proto3" json:"notes,omitempty"`
 	// With feature "roles": the store keeps windows and the lanes besides raw.
@@ -1660,6 +1662,13 @@ func (x *Capabilities) GetWholeFrames() bool {
 func (x *Capabilities) GetReadsTables() bool {
 	if x != nil {
 		return x.ReadsTables
+	}
+	return false
+}
+
+func (x *Capabilities) GetFixedTables() bool {
+	if x != nil {
+		return x.FixedTables
 	}
 	return false
 }
@@ -8637,7 +8646,7 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x11ConfigureResponse\x128\n" +
 	"\fcapabilities\x18\x01 \x01(\v2\x14.twg.v1.CapabilitiesR\fcapabilities\x124\n" +
 	"\vdiagnostics\x18\x02 \x03(\v2\x12.twg.v1.DiagnosticR\vdiagnostics\x12\x1a\n" +
-	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\x8f\b\n" +
+	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\xb2\b\n" +
 	"\fCapabilities\x122\n" +
 	"\bposition\x18\x01 \x01(\x0e2\x16.twg.v1.PositionRegimeR\bposition\x12&\n" +
 	"\x06origin\x18\x02 \x01(\x0e2\x0e.twg.v1.OriginR\x06origin\x12\x18\n" +
@@ -8671,7 +8680,8 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\n" +
 	"refused_in\x18\x1e \x01(\tR\trefusedIn\x12!\n" +
 	"\fwhole_frames\x18\x1f \x01(\bR\vwholeFrames\x12!\n" +
-	"\freads_tables\x18! \x01(\bR\vreadsTables\x12\x14\n" +
+	"\freads_tables\x18! \x01(\bR\vreadsTables\x12!\n" +
+	"\ffixed_tables\x18, \x01(\bR\vfixedTables\x12\x14\n" +
 	"\x05notes\x18  \x03(\tR\x05notes\x12\x18\n" +
 	"\awindows\x18( \x01(\bR\awindows\x123\n" +
 	"\vanswer_time\x18) \x01(\v2\x12.twg.v1.AnswerTimeR\n" +
