@@ -32,7 +32,7 @@ func (d *delivery) readAbreast(ctx context.Context) error {
 			return err
 		}
 	}
-	err := d.noteRead(d.r.cfg.Bulk.ReplayWindows(ctx, firsts, func(b *sdk.Batch) error {
+	err := d.readRaw(ctx, firsts, func(b *sdk.Batch) error {
 		if len(b.Spans) == 0 {
 			return nil
 		}
@@ -41,7 +41,7 @@ func (d *delivery) readAbreast(ctx context.Context) error {
 			_, err = d.join(ctx, l, b)
 		}
 		return err
-	}))
+	})
 	for i := 0; i < len(d.legs) && err == nil; i++ {
 		err = d.passRest(ctx, d.legs[i])
 	}
@@ -76,10 +76,10 @@ var errJump = errors.New("a replayed batch does not join the one before")
 // readJoined replays up to next, or until a batch jumps to a later position.
 func (d *delivery) readJoined(ctx context.Context, l *leg, next int64) (jump int64, _ error) {
 	l.todo = []coverage.Interval{{From: l.at, Next: next}}
-	err := d.noteRead(d.r.cfg.Raw.Replay(ctx, l.window(l.todo[0]), func(b *sdk.Batch) (err error) {
+	err := d.readRaw(ctx, []sdk.Window{l.window(l.todo[0])}, func(b *sdk.Batch) (err error) {
 		jump, err = d.join(ctx, l, b)
 		return err
-	}))
+	})
 	if err != nil {
 		return jump, err
 	}

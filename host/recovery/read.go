@@ -25,10 +25,10 @@ func (d *delivery) readHoles(ctx context.Context) error {
 		for _, l := range d.legs {
 			all = append(all, l.hulls()...)
 		}
-		return d.noteRead(d.r.cfg.Bulk.ReplayWindows(ctx, all, send))
+		return d.readRaw(ctx, all, send)
 	}
 	for _, hull := range d.legs[0].hulls() { // a search needs them in order
-		if err := d.noteRead(d.r.cfg.Raw.Replay(ctx, hull, send)); err != nil {
+		if err := d.readRaw(ctx, []sdk.Window{hull}, send); err != nil {
 			return err
 		}
 	}

@@ -110,7 +110,7 @@ func (r *Worker) Once(ctx context.Context, streams []sdk.Stream, o Options) (win
 			continue
 		}
 		r.checkedAt = time.Time{}
-		if streak++; streak == maxWindowFailures || errors.Is(err, errNoSession) || sdk.KindOf(err) != sdk.KindRetryable {
+		if streak++; streak == maxWindowFailures || ctx.Err() != nil || errors.Is(err, errNoSession) || sdk.KindOf(err) != sdk.KindRetryable {
 			return windows, errors.Join(failed, err)
 		}
 		if failed == nil {

@@ -82,6 +82,9 @@ func (r *Worker) Drain(ctx context.Context) {
 	case r.delivering <- struct{}{}:
 		<-r.delivering
 	case <-ctx.Done():
+		if len(r.delivering) > 0 {
+			r.log.Warn("the stop did not wait any longer for the answers to rebuilt records; they will be sent again")
+		}
 	}
 }
 
