@@ -36,7 +36,7 @@ pipeline "p" {
     config {
       cluster = "here"
       path    = %q
-      follow  = false
+      %s
     }
   }
   %s
@@ -45,7 +45,7 @@ pipeline "p" {
 
 const secondariesText = `contract = "counts"
   recovery {
-    window_rows = 90
+    window_rows = %d
     lease_ttl   = "2s"
     interval    = "200ms"
   }
@@ -64,6 +64,8 @@ const sinkText = `sink %q %q {
 type scene struct {
 	t               *testing.T
 	logs, lake, dsn string
+	reading         string // more settings of the source
+	windowRows      int
 	db              *pgx.Conn
 }
 
@@ -71,17 +73,22 @@ func newScene(t *testing.T) *scene {
 	server, err := postgres.Start(t.Context(), postgres.Config{})
 	must(t, err)
 	t.Cleanup(func() { must(t, server.Close()) })
-	s := &scene{t: t, logs: t.TempDir(), lake: t.TempDir(), dsn: server.DSN("twg")}
+	s := &scene{t: t, logs: t.TempDir(), lake: t.TempDir(), dsn: server.DSN("twg"), reading: "follow = false", windowRows: 90}
 	s.db, err = pgx.Connect(t.Context(), s.dsn)
 	must(t, err)
-	for id := range files {
+	s.write(0)
+	return s
+}
+
+// write makes the files from first on.
+func (s *scene) write(first int) {
+	for id := first; id < first+files; id++ {
 		var text []byte
 		for n := range lines {
 			text = fmt.Appendf(text, "{\"id\":%d,\"n\":%d}\n", id, n+1)
 		}
-		must(t, os.WriteFile(filepath.Join(s.logs, fmt.Sprint(id)), text, 0o644))
+		must(s.t, os.WriteFile(filepath.Join(s.logs, fmt.Sprint(id)), text, 0o644))
 	}
-	return s
 }
 
 // pipeline writes a file with the gating sink and, if asked, the other and a table that upserts.
@@ -96,10 +103,10 @@ func (s *scene) pipeline(gate string, secondaries bool) string {
 		}
 	}
 	if secondaries {
-		sinks += secondariesText + fmt.Sprintf(sinkText, "postgres", "latest", "secondary", fmt.Sprintf("dsn = %q\ntable = \"latest\"\nmode = \"upsert\"", s.dsn))
+		sinks += fmt.Sprintf(secondariesText, s.windowRows) + fmt.Sprintf(sinkText, "postgres", "latest", "secondary", fmt.Sprintf("dsn = %q\ntable = \"latest\"\nmode = \"upsert\"", s.dsn))
 	}
 	file := filepath.Join(s.t.TempDir(), "p.hcl")
-	must(s.t, os.WriteFile(file, fmt.Appendf(nil, pipelineText, s.logs, sinks), 0o644))
+	must(s.t, os.WriteFile(file, fmt.Appendf(nil, pipelineText, s.logs, s.reading, sinks), 0o644))
 	return file
 }
 
