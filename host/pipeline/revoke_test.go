@@ -83,6 +83,16 @@ func TestLaneWithoutASessionLeavesAShelvedStreamToRecovery(t *testing.T) {
 	})
 }
 
+func TestLaneForgetsAShelvedStreamThatItHasDelivered(t *testing.T) {
+	afterRevoke(t, sdk.PositionStore, nil, slowSecondary(), func(p *Pipeline, _ *fakeReader, raw *fakeSink) {
+		time.Sleep(time.Minute)
+		p.secondaries.recordCoverage(context.Background())
+		if floor, known := liveFloor(raw), p.secondaries.lanes[0].Continues(part(0), 30); floor != 30 || known {
+			t.Errorf("the live floor is %d; the lane knows the stream: %t", floor, known)
+		}
+	})
+}
+
 func TestRevokeThatRunsOutOfTimeShelvesNothing(t *testing.T) {
 	lastIsLate := func(w *fakeWriter, b *sdk.Batch) bool {
 		late := b.Spans[0].Next == 30

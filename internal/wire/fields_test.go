@@ -33,6 +33,7 @@ func TestEveryFieldCrossesTheWire(t *testing.T) {
 	crosses(t, toRefusedQuery, sure(fromRefusedQuery), func(q *sdk.RefusedQuery) { q.Since = q.Since.UTC() })
 	crosses(t, toCoverageRecord, fromCoverageRecord)
 	crosses(t, toFloors, fromFloors)
+	crosses(t, toStreamQuery, fromStreamQuery)
 	crosses(t, toWindow, fromWindow)
 	crosses(t, toReplayWindow, fromReplayWindow)
 	crosses(t, toClaim, sure(fromClaim))

@@ -29,6 +29,14 @@ func withColumns(columns ...sdk.Column) sdk.Contract {
 	return sdk.Contract{Name: "a", Columns: columns}
 }
 
+func TestTablesAreFixedUnlessNamedByTopic(t *testing.T) {
+	for table, want := range map[string]bool{"": true, "t": true, "{contract}": true, "{contract}.{topic}": false} {
+		if got := (Settings{Mode: "append", Table: table}).capabilities().FixedTables; got != want {
+			t.Errorf("table %q: fixed_tables is %t", table, got)
+		}
+	}
+}
+
 func TestColumnsAreAddedAndNeverChanged(t *testing.T) {
 	w := world{t, disk.NewMem(), true}
 	wider, narrower := withColumns(column("s", sdk.TypeString), column("n", sdk.TypeInt64)), withColumns(column("s", sdk.TypeString))
