@@ -123,6 +123,21 @@ func TestStreamsKeepToTheirWorkers(t *testing.T) {
 	})
 }
 
+func TestEndlessStreamsKeepToTheirWorkersInBoundedMemory(t *testing.T) {
+	w, load := NewBatcher(sdk.Session{}, testLimits), [2]int{}
+	w.Run(draining(nil), draining(nil))
+	for i := range int32(3 * maxTurns) {
+		worker := w.workerFor(t.Context(), sdk.Stream{Partition: i})
+		if load[worker]++; worker != w.workerFor(t.Context(), sdk.Stream{Partition: i}) {
+			t.Fatalf("stream %d has changed its worker", i)
+		}
+	}
+	if len(w.workerOf) > maxTurns || min(load[0], load[1]) < maxTurns {
+		t.Errorf("%d streams are remembered, and the workers have %v", len(w.workerOf), load)
+	}
+	must(t, w.Close(t.Context()))
+}
+
 func TestAnswerFenced(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h, stale := &host{}, &Part{}

@@ -2,6 +2,7 @@ package sinkkit
 
 import (
 	"context"
+	"hash/maphash"
 
 	"github.com/twg-io/twg/sdk"
 )
@@ -39,17 +40,26 @@ func standIn(place <-chan Worker) Worker {
 	}
 }
 
-// workerFor gives new streams to the workers in turn.
+// maxTurns is how many streams are remembered. Files can come and go without end.
+const maxTurns = 4096
+
+var turnSeed = maphash.MakeSeed()
+
+// workerFor gives new streams to the workers in turn, and after maxTurns by their hash.
 func (w *Batcher) workerFor(ctx context.Context, s sdk.Stream) int {
 	if w.growth != nil {
 		s = sdk.Stream{Partition: s.Partition}
 	}
-	if _, known := w.workerOf[s]; !known {
-		if len(w.workerOf) == w.working && w.working < len(w.queues) {
-			w.grow(ctx)
-		}
-		w.workerOf[s] = len(w.workerOf) % w.working
+	if i, known := w.workerOf[s]; known {
+		return i
 	}
+	if len(w.workerOf) == maxTurns {
+		return int(maphash.Comparable(turnSeed, s) % uint64(w.working))
+	}
+	if len(w.workerOf) == w.working && w.working < len(w.queues) {
+		w.grow(ctx)
+	}
+	w.workerOf[s] = len(w.workerOf) % w.working
 	return w.workerOf[s]
 }
 
