@@ -1070,7 +1070,8 @@ type Contract struct {
 	// The topics known to use the contract. A pattern can bring more.
 	Topics [][]byte `protobuf:"bytes,7,rep,name=topics,proto3" json:"topics,omitempty"`
 	// A row may sum up its whole span. A sink that holds only some of a span's
-	// records writes nothing of it, and answers retryable.
+	// records writes nothing of it, and answers retryable or ends the session
+	// with a retryable error.
 	Indivisible   bool `protobuf:"varint,8,opt,name=indivisible,proto3" json:"indivisible,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
