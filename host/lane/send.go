@@ -51,6 +51,16 @@ func (l *Lane) pop(ses *session) *sdk.Batch {
 	return b
 }
 
+// Upcoming returns the first spans that wait to be sent.
+func (l *Lane) Upcoming(most int) (spans []sdk.Span) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for i := 0; i < len(l.queue) && len(spans) < most; i++ {
+		spans = append(spans, l.queue[i].compose(0).Spans...)
+	}
+	return spans[:min(len(spans), most)]
+}
+
 // compose makes the batch to send; its payload is never rewritten.
 func (p *piece) compose(seq uint64) *sdk.Batch {
 	b := &sdk.Batch{Seq: seq, Frame: p.batch.Frame, IDs: p.batch.IDs, Rows: []sdk.RowRange{}}

@@ -19,10 +19,11 @@ func (sec *secondaries) addLanes(b budget) {
 		return
 	}
 	for _, s := range sec.cfg.Secondaries {
-		m := newMeter()
-		l := lane.New(lane.Config{
+		var l *lane.Lane
+		m, upcoming := newMeter(), func(most int) []sdk.Span { return l.Upcoming(most) }
+		l = lane.New(lane.Config{
 			Sent: m.sent, Answered: m.answered,
-			Name: s.Name, Pipeline: sec.cfg.Name, Owner: sec.cfg.Owner, Sink: sec.liveSink(s), Follows: s.Caps.Upserts, DurableFlush: s.Caps.FlushesLater(), Store: store,
+			Name: s.Name, Pipeline: sec.cfg.Name, Owner: sec.cfg.Owner, Sink: sec.liveSink(s, upcoming), Follows: s.Caps.Upserts, DurableFlush: s.Caps.FlushesLater(), Store: store,
 			Check: sec.coverageCheck(s, s.Sink), CheckEvery: recovery.CheckEvery,
 			Buffer: s.buffer(), ShedNotice: s.ShedNotice, Weigh: b.charge, Attempts: s.attempts(),
 			MaxAckDelay: sec.cfg.MaxAckDelay, FileAge: s.FileAge, Patient: sec.cfg.UntilCaughtUp, Limits: sec.cfg.Limits, Logger: sec.log,
@@ -32,8 +33,8 @@ func (sec *secondaries) addLanes(b budget) {
 }
 
 // liveSink wraps a lane's sink so that it accepts raw batches even if it is typed.
-func (sec *secondaries) liveSink(s Secondary) sdk.Sink {
-	return s.Tables.Wrap(s.Sink, typed.Use{Path: typed.Live, Room: s.buffer(), Alarm: sec.postAlarm})
+func (sec *secondaries) liveSink(s Secondary, upcoming func(int) []sdk.Span) sdk.Sink {
+	return s.Tables.Wrap(s.Sink, typed.Use{Path: typed.Live, Room: s.buffer(), Alarm: sec.postAlarm, Upcoming: upcoming})
 }
 
 func (sec *secondaries) laneNames() []string {

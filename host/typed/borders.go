@@ -3,7 +3,9 @@ package typed
 import (
 	"context"
 	"fmt"
+	"maps"
 	"math"
+	"slices"
 
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
@@ -17,20 +19,25 @@ import (
 // What it knows may be stale. The sink then turns the span down, and since that comes
 // again out of sequence, the sink is asked anew. A nil *borders finds none.
 type borders struct {
-	sink sdk.Inventory
-	held map[sdk.Stream]*coverage.Set
-	next map[sdk.Stream]int64 // where the latest span ended
+	sink     sdk.Inventory
+	upcoming func(most int) []sdk.Span // may be nil
+	held     map[sdk.Stream]*coverage.Set
+	next     map[sdk.Stream]int64 // where a span may begin without a question
 }
 
-// maxBorderStreams is how many streams are remembered, of which most may have ended.
-const maxBorderStreams = 8192
+const (
+	// maxBorderStreams is how many streams are remembered, of which most may have ended.
+	maxBorderStreams = 8192
+	// lookAhead is how many upcoming spans share a question.
+	lookAhead = 1024
+)
 
-func newBorders(cfg *Config, sink sdk.Sink) *borders {
+func newBorders(cfg *Config, sink sdk.Sink, use Use) *borders {
 	inventory, ok := sdk.InventoryOf(sink)
 	if !ok || !cfg.Indivisible || !cfg.Caps.OwnCoverage {
 		return nil
 	}
-	return &borders{inventory, map[sdk.Stream]*coverage.Set{}, map[sdk.Stream]int64{}}
+	return &borders{inventory, use.Upcoming, map[sdk.Stream]*coverage.Set{}, map[sdk.Stream]int64{}}
 }
 
 // refresh asks the sink about the streams whose spans do not continue the latest.
@@ -42,20 +49,41 @@ func (b *borders) refresh(ctx context.Context, spans []sdk.Span) error {
 		clear(b.next)
 		clear(b.held)
 	}
-	var streams []sdk.Stream
+	streams := map[sdk.Stream]bool{}
 	for _, s := range spans {
-		if next, seen := b.next[s.Stream]; !seen || next != s.From {
-			streams = append(streams, s.Stream)
+		if !b.continues(s) {
+			streams[s.Stream] = true
 		}
 		b.next[s.Stream] = s.Next
 	}
-	return b.ask(ctx, streams)
-}
-
-func (b *borders) ask(ctx context.Context, streams []sdk.Stream) error {
 	if len(streams) == 0 {
 		return nil
 	}
+	b.addUpcoming(streams)
+	return b.ask(ctx, slices.Collect(maps.Keys(streams)))
+}
+
+func (b *borders) continues(s sdk.Span) bool {
+	next, seen := b.next[s.Stream]
+	return seen && next == s.From
+}
+
+// addUpcoming adds the streams that would need a question soon. With a question for each
+// batch, thousands of small files would get a transaction each.
+func (b *borders) addUpcoming(streams map[sdk.Stream]bool) {
+	if b.upcoming == nil {
+		return
+	}
+	seen := map[sdk.Stream]bool{}
+	for _, s := range b.upcoming(lookAhead) {
+		if !seen[s.Stream] && !b.continues(s) {
+			streams[s.Stream], b.next[s.Stream] = true, s.From
+		}
+		seen[s.Stream] = true
+	}
+}
+
+func (b *borders) ask(ctx context.Context, streams []sdk.Stream) error {
 	held, err := b.sink.Held(ctx, streams)
 	if err != nil {
 		return fmt.Errorf("ask the sink what it has counted: %w", err)

@@ -78,6 +78,8 @@ type Use struct {
 	Alarm func(string)
 	// Hold may be set on the path Gating.
 	Hold Hold
+	// Upcoming, if set, returns the spans that will be written next, in their order.
+	Upcoming func(most int) []sdk.Span
 }
 
 // Wrap returns a sink that takes raw batches. It has none of the optional
@@ -98,7 +100,7 @@ type wrapped struct {
 
 func (s wrapped) Open(ctx context.Context, ses sdk.Session) (sdk.Writer, error) {
 	w := newWriter(s.tables, s.use, ses)
-	w.borders = newBorders(&s.tables.cfg, s.Sink)
+	w.borders = newBorders(&s.tables.cfg, s.Sink, s.use)
 	ses.Report, ses.Flushed, ses.Granularity = w.receipt, w.flushed, sdk.GranularityBatch
 	var err error
 	if w.sink, err = s.Sink.Open(ctx, ses); err != nil {
