@@ -64,13 +64,12 @@ func (r workerRecoverer) worker(stop <-chan struct{}) *recovery.Worker {
 	c := r.recovery
 	sink := r.tables.Wrap(r.sink, typed.Use{Path: typed.Rebuild, Room: c.Budget})
 	return recovery.New(recovery.Config{
-		Lane: r.lane, Pipeline: r.pipeline, Owner: r.owner, Raw: r.raw, Store: r.store, Sink: sink, DurableFlush: r.caps.FlushesLater(), Limits: r.limits,
-		Bulk: sdk.BulkOf(r.store, r.rawCaps), RawInFiles: r.rawCaps.HoldsUntilClose, SinkInFiles: r.caps.HoldsUntilClose, TablePerTopic: r.caps.Typed() && !r.caps.FixedTables,
-		OwnCoverage: r.caps.OwnCoverage, InOrder: recovery.InOrder(r.sink, r.caps), Blocked: r.tables.Blocked,
+		Lane: r.lane, Pipeline: r.pipeline, Owner: r.owner, Raw: r.raw, Store: r.store, Sink: sink, Limits: r.limits,
+		InOrder: recovery.InOrder(r.sink, r.caps), Blocked: r.tables.Blocked,
 		WindowRows: c.WindowRows, WindowDuration: c.WindowDuration, LeaseTTL: c.LeaseTTL, Budget: c.Budget, Interval: c.Interval,
 		Attempts: r.tables.Attempts(r.attempts), Stop: stop, Logger: r.log,
 		Alarm: r.alarm,
-	})
+	}.Between(r.rawCaps, r.caps))
 }
 
 // adopt takes over the streams of which something lies above the live floor,

@@ -24,7 +24,7 @@ func (sec *secondaries) addLanes(b budget) {
 		l = lane.New(lane.Config{
 			Sent: m.sent, Answered: m.answered,
 			Name: s.Name, Pipeline: sec.cfg.Name, Owner: sec.cfg.Owner, Sink: sec.liveSink(s, upcoming), Follows: s.Caps.Upserts, DurableFlush: s.Caps.FlushesLater(), Store: store,
-			Check: sec.coverageCheck(s, s.Sink), CheckEvery: recovery.CheckEvery,
+			Check: sec.laneCheck(s), CheckEvery: recovery.CheckEvery,
 			Buffer: s.buffer(), ShedNotice: s.ShedNotice, Weigh: b.charge, Attempts: s.attempts(),
 			MaxAckDelay: sec.cfg.MaxAckDelay, FileAge: s.FileAge, Patient: sec.cfg.UntilCaughtUp, Limits: sec.cfg.Limits, Logger: sec.log,
 		})

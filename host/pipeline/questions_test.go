@@ -45,3 +45,19 @@ func TestATrailIsNotAskedAboutEachStream(t *testing.T) {
 		}
 	})
 }
+
+func TestAnEmptiedSecondaryRaisesOneAlarmInARunUntilCaughtUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		topic, raw, table := newTopic(2, 6), newFakeRaw(), &slowInventory{fakeTable: newFakeTable(false)}
+		for alarms := range 2 {
+			c := table.behind(topic, raw, table.tables(t, everyTenth, 100))
+			c.UntilCaughtUp = true
+			p, err := run(t, c)
+			if got := p.Status().Alarms; err != nil || int(got) != alarms {
+				t.Errorf("%d alarms, want %d: %v", got, alarms, err)
+			}
+			table.want(t, part(1), 0, 6)
+			table.truncate()
+		}
+	})
+}

@@ -18,32 +18,30 @@ import (
 
 // addWorkers creates a worker for each secondary that this host rebuilds.
 func (sec *secondaries) addWorkers() {
-	store, ok := sec.store.(sdk.RecoveryStore)
-	raw, replays := sec.cfg.Sink.(sdk.Replayer)
-	if !ok || !replays || sec.cfg.Role == RoleIngest {
-		return
-	}
 	c := sec.cfg.Recovery
 	for _, s := range sec.cfg.Secondaries {
-		if s.Recovery == nil {
+		if !sec.rebuilds(s) {
 			continue
 		}
-		var check func(context.Context) error
-		if sec.cfg.Role == RoleRecovery || sec.cfg.UntilCaughtUp || s.Caps.Upserts { // otherwise its lane checks periodically
-			check = sec.coverageCheck(s, s.Recovery)
-		}
 		w := recovery.New(recovery.Config{
-			Lane: s.Name, Pipeline: sec.cfg.Name, Owner: sec.cfg.Owner, Raw: raw, Store: store, Sink: sec.recoverySink(s), DurableFlush: s.Caps.FlushesLater(), Limits: sec.cfg.Limits,
-			Bulk: sdk.BulkOf(store, sec.cfg.SinkCaps), RawInFiles: sec.cfg.SinkCaps.HoldsUntilClose, SinkInFiles: s.Caps.HoldsUntilClose, TablePerTopic: s.Caps.Typed() && !s.Caps.FixedTables,
-			OwnCoverage: s.Caps.OwnCoverage, Check: check, InOrder: recovery.InOrder(s.Recovery, s.Caps), Blocked: s.Tables.Blocked,
+			Lane: s.Name, Pipeline: sec.cfg.Name, Owner: sec.cfg.Owner, Limits: sec.cfg.Limits,
+			Raw: sec.cfg.Sink.(sdk.Replayer), Store: sec.store.(sdk.RecoveryStore), Sink: sec.recoverySink(s),
+			Check: sec.workerCheck(s), InOrder: recovery.InOrder(s.Recovery, s.Caps), Blocked: s.Tables.Blocked,
 			WindowRows: cmp.Or(c.WindowRows, DefaultWindowRows), WindowDuration: cmp.Or(c.WindowDuration, DefaultWindowDuration),
 			LeaseTTL: cmp.Or(c.LeaseTTL, DefaultLeaseTTL), Budget: cmp.Or(c.Budget, DefaultRecoveryBudget),
 			Interval: cmp.Or(c.Interval, DefaultInterval), Attempts: s.attempts(),
 			Yield: sec.throttle.yieldFor, Stop: sec.stopRecovery, Alarm: sec.postAlarm, Logger: sec.log,
-		})
+		}.Between(sec.cfg.SinkCaps, s.Caps))
 		sec.workers = append(sec.workers, laneWorker{w, s.Name})
 	}
 	sec.throttle.workers = len(sec.workers)
+}
+
+// rebuilds reports whether this host has a worker for s.
+func (sec *secondaries) rebuilds(s Secondary) bool {
+	_, keepsWindows := sec.store.(sdk.RecoveryStore)
+	_, replays := sec.cfg.Sink.(sdk.Replayer)
+	return keepsWindows && replays && sec.cfg.Role != RoleIngest && s.Recovery != nil
 }
 
 // recoverySink is liveSink for recovery, which is the live path of a sink that upserts.

@@ -7,7 +7,6 @@ import (
 
 	"github.com/twg-io/twg/host/lane"
 	"github.com/twg-io/twg/host/recovery"
-	"github.com/twg-io/twg/sdk"
 )
 
 // secondaries owns the live lanes and recovery workers of the sinks that do not gate.
@@ -62,16 +61,6 @@ func (sec *secondaries) drain(ctx context.Context) {
 	for _, w := range sec.workers {
 		w.Drain(ctx)
 	}
-}
-
-// coverageCheck returns the recovery.Checker for one of a secondary's processes, or
-// nil if there is no coverage to compare.
-func (sec *secondaries) coverageCheck(s Secondary, sink sdk.Sink) func(context.Context) error {
-	store, ok := sec.store.(sdk.RecoveryStore)
-	if !ok {
-		return nil
-	}
-	return recovery.Checker(store, s.Name, sink, s.Caps, sec.postAlarm)
 }
 
 func (sec *secondaries) status() []SecondaryStatus {

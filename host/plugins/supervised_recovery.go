@@ -10,6 +10,8 @@ import (
 // supervisedRecovery forwards to the recovery store of the current process.
 type supervisedRecovery struct{ supervisedStore }
 
+var _ sdk.StreamLister = supervisedRecovery{}
+
 // withRecoveryStore calls f with the store of the current process.
 func withRecoveryStore[T any](ctx context.Context, r supervisedRecovery, f func(sdk.RecoveryStore) (T, error)) (out T, err error) {
 	err = r.with(ctx, func(st sdk.OffsetStore) (err error) {

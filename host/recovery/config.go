@@ -57,3 +57,11 @@ type Config struct {
 	Alarm  func(string)
 	Logger *slog.Logger
 }
+
+// Between returns c with what follows from the capabilities of raw and the secondary.
+func (c Config) Between(raw, sink sdk.Capabilities) Config {
+	c.Bulk, c.RawInFiles = sdk.BulkOf(c.Store, raw), raw.HoldsUntilClose
+	c.SinkInFiles, c.TablePerTopic = sink.HoldsUntilClose, sink.Typed() && !sink.FixedTables
+	c.DurableFlush, c.OwnCoverage = sink.FlushesLater(), sink.OwnCoverage
+	return c
+}

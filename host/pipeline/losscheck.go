@@ -1,0 +1,36 @@
+package pipeline
+
+import (
+	"context"
+
+	"github.com/twg-io/twg/host/recovery"
+	"github.com/twg-io/twg/sdk"
+)
+
+// A secondary is checked for lost data by its lane or by its worker. If both did, they
+// could find the same loss and raise two alarms.
+
+func (sec *secondaries) laneCheck(s Secondary) func(context.Context) error {
+	if sec.workerChecks(s) {
+		return nil
+	}
+	return sec.lossCheck(s, s.Sink)
+}
+
+func (sec *secondaries) workerCheck(s Secondary) func(context.Context) error {
+	if !sec.workerChecks(s) {
+		return nil
+	}
+	return sec.lossCheck(s, s.Recovery)
+}
+
+// workerChecks reports whether a worker runs without a live lane, or after it.
+func (sec *secondaries) workerChecks(s Secondary) bool {
+	return sec.rebuilds(s) && (sec.cfg.Role == RoleRecovery || sec.cfg.UntilCaughtUp || s.Caps.Upserts)
+}
+
+// lossCheck returns the recovery.Checker for one of a secondary's processes, or nil
+// if there is no coverage to compare.
+func (sec *secondaries) lossCheck(s Secondary, sink sdk.Sink) func(context.Context) error {
+	return recovery.Checker(sec.store.(sdk.RecoveryStore), s.Name, sink, s.Caps, sec.postAlarm)
+}
