@@ -92,6 +92,9 @@ type Writer interface {
 	// Write takes a batch. nil: accepted, its outcomes come by Report. It
 	// blocks while the sink has no room (no credit); it must return when ctx
 	// ends. An error ends the session, as Session.Fail does.
+	//
+	// The batch takes memory until Write has returned and all its spans are
+	// answered. A sink that copies it and answers much later should Release it.
 	Write(context.Context, *Batch) error
 	// Close ends the session in good order: it makes durable and reports what
 	// was accepted, or, when ctx ends first, aborts it. No Report follows.

@@ -23,9 +23,9 @@ type ledger struct {
 type entry struct {
 	spans []pending
 	left  int
-	batch *sdk.Batch    // the plugin's side: to be released
+	free  func()        // the plugin's side: releases the batch, unless the sink has
 	sent  chan struct{} // the host's side: closed when its memory was read
-	held  int           // what keeps batch from being released
+	held  int           // what keeps the batch from being released
 }
 
 type pending struct {
@@ -49,8 +49,9 @@ func (l *ledger) add(b *sdk.Batch, sent chan struct{}) (*entry, error) {
 		return nil, violation("batch %d has no spans", b.Seq)
 	}
 	e := &entry{spans: make([]pending, len(b.Spans)), left: len(b.Spans), sent: sent, held: 2}
-	if sent == nil {
-		e.batch = b
+	if sent == nil && b.Free != nil {
+		e.free = sync.OnceFunc(b.Free) // which then lets go of the memory
+		b.Free = e.free
 	}
 	for i, s := range b.Spans {
 		e.spans[i].Span = s

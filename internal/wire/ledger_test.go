@@ -156,3 +156,20 @@ func TestLedgerAgainstModel(t *testing.T) {
 		}
 	})
 }
+
+func TestABatchIsFreedOnceWhoeverReleasesIt(t *testing.T) {
+	for _, bySink := range []bool{false, true} {
+		freed, r := 0, &sinkRun{ledger: newLedger(sdk.GranularityBatch)}
+		b := &sdk.Batch{Seq: 1, Spans: []sdk.Span{{Stream: orders, Next: 1}}, Free: func() { freed++ }}
+		e, err := r.ledger.add(b, nil)
+		if bySink {
+			b.Release()
+		}
+		if r.release(e); err != nil || (freed == 1) != bySink {
+			t.Errorf("released by the sink: %t; freed %d times before its answer: %v", bySink, freed, err)
+		}
+		if r.release(e); freed != 1 {
+			t.Errorf("released by the sink: %t; freed %d times", bySink, freed)
+		}
+	}
+}

@@ -87,8 +87,8 @@ func (r *sinkRun) refund(bytes int64) error {
 // release gives a batch's memory back once Write has returned and all its
 // outcomes are known.
 func (r *sinkRun) release(e *entry) {
-	if r.ledger.drop(e) {
-		e.batch.Release()
+	if r.ledger.drop(e) && e.free != nil {
+		e.free()
 	}
 }
 

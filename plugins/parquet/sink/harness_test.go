@@ -98,7 +98,33 @@ func (s *session) write(b *sdk.Batch) uint64 {
 func (s *session) try(b *sdk.Batch) (uint64, error) {
 	s.seq++
 	b.Seq = s.seq
-	return b.Seq, s.Write(context.Background(), b)
+	return b.Seq, lend(s.Writer, b)
+}
+
+// lend writes a copy of b whose memory is overwritten once it is released, which the
+// sink must do at once.
+func lend(w sdk.Writer, b *sdk.Batch) error {
+	c := *b
+	c.Frame, c.IDs = b.Frame.Clone(), bytes.Clone(b.IDs)
+	memory := [][]byte{c.Frame.Bytes(), c.IDs}
+	if b.Typed != nil {
+		c.Typed = new(*b.Typed)
+		c.Typed.Tables = slices.Clone(b.Typed.Tables)
+		for i, rows := range c.Typed.Tables {
+			c.Typed.Tables[i].Arrow = bytes.Clone(rows.Arrow)
+			memory = append(memory, c.Typed.Tables[i].Arrow)
+		}
+	}
+	c.Free = func() {
+		for _, m := range memory {
+			clear(m)
+		}
+	}
+	err := w.Write(context.Background(), &c)
+	if c.Free != nil {
+		panic("the sink keeps a batch that it has copied")
+	}
+	return err
 }
 
 func (s *session) flush() {

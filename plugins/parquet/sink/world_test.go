@@ -178,7 +178,7 @@ func (a *actor) send(b *sdk.Batch) error {
 		return err
 	}
 	b.Seq = 1
-	if err := cmp.Or(session.Write(context.Background(), b), session.Close(context.Background())); err != nil || outcome.Kind == sdk.Durable {
+	if err := cmp.Or(lend(session, b), session.Close(context.Background())); err != nil || outcome.Kind == sdk.Durable {
 		return err
 	}
 	return fmt.Errorf("%s: %s", outcome.Kind, outcome.Reason)

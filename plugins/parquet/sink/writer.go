@@ -71,8 +71,10 @@ func newWriter(ctx context.Context, dir merge.Directory, set Settings, ses sdk.S
 	return w, nil
 }
 
-// Write implements sdk.Writer. It copies what it needs of b.
+// Write implements sdk.Writer. It copies what it needs of b, whose memory would
+// otherwise be kept until the file is committed.
 func (w *writer) Write(ctx context.Context, b *sdk.Batch) error {
+	defer b.Release()
 	if err := w.waitRoom(ctx); err != nil { // holds w.mu if there is room
 		return err
 	}
