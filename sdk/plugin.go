@@ -145,7 +145,7 @@ type Capabilities struct {
 	WholeFrames bool
 	// ReadsTables: a typed sink can read its rows back (TableReader).
 	ReadsTables bool
-	// FixedTables: a typed sink's table for a row depends on its contract alone, not on its topic.
+	// FixedTables: a typed sink has the same tables for all topics.
 	FixedTables bool
 	// MaxBatchBytes bounds one batch's frame; zero: the transport's limit.
 	MaxBatchBytes int64

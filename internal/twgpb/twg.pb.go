@@ -1438,7 +1438,7 @@ type Capabilities struct {
 	WholeFrames bool `protobuf:"varint,31,opt,name=whole_frames,json=wholeFrames,proto3" json:"whole_frames,omitempty"`
 	// Of a typed sink: it serves ReadTable.
 	ReadsTables bool `protobuf:"varint,33,opt,name=reads_tables,json=readsTables,proto3" json:"reads_tables,omitempty"`
-	// Of a typed sink: a row's table depends on its contract alone, not on its topic.
+	// Of a typed sink: it has the same tables for all topics.
 	FixedTables bool `protobuf:"varint,44,opt,name=fixed_tables,json=fixedTables,proto3" json:"fixed_tables,omitempty"`
 	// For people: how the sink's target behaves.
 	Notes []string `protobuf:"bytes,32,rep,name=notes,proto3" json:"notes,omitempty"`

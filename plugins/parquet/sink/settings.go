@@ -39,7 +39,7 @@ func (s Settings) capabilities() sdk.Capabilities {
 		Bulk:            !s.typed(),
 		KeepsRefused:    s.typed(),
 		ReadsTables:     s.typed() && len(s.contracts) == 1,
-		FixedTables:     s.typed() && !s.naming().ByTopic(),
+		FixedTables:     s.typed() && !s.naming().ByTopic() && len(s.contracts) <= 1, // topics choose among contracts
 		OffsetStore:     true,
 		OwnCoverage:     true,
 		Fencing:         true,

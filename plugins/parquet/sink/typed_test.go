@@ -35,6 +35,9 @@ func TestTablesAreFixedUnlessNamedByTopic(t *testing.T) {
 			t.Errorf("table %q: fixed_tables is %t", table, got)
 		}
 	}
+	if (Settings{Mode: "append", Table: "{contract}", contracts: []sdk.Contract{contractA, contractB}}).capabilities().FixedTables {
+		t.Error("fixed_tables, although topics choose between two contracts")
+	}
 }
 
 func TestColumnsAreAddedAndNeverChanged(t *testing.T) {
