@@ -95,7 +95,12 @@ func (codec) ID(f *footer.Footer) [16]byte              { return f.CommitID }
 func (codec) IsCheckpoint(f *footer.Footer) bool        { return f.Kind == footer.Checkpoint }
 func (codec) Write(w io.Writer, f *footer.Footer) error { return rawfile.Empty(w, f) }
 
+// Entries lets a secondary's checkpoints count for nothing, so that they keep their
+// interval: people delete its old files, and must know how many to leave.
 func (codec) Entries(f *footer.Footer) int {
+	if f.Kind == footer.Checkpoint && len(f.Epochs) == 0 && f.Typed == nil {
+		return 0
+	}
 	return len(f.Spans) + len(f.Voids) + len(f.Epochs) + len(f.Cursors)
 }
 

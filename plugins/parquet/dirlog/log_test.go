@@ -152,3 +152,21 @@ func TestCheckpointStandsForWhatIsBeforeIt(t *testing.T) {
 		t.Errorf("a hole above the checkpoint was accepted: %v", err)
 	}
 }
+
+func TestASecondaryNeedsOnlyItsNewestFiles(t *testing.T) {
+	m := disk.NewMem()
+	l := open(t, m)
+	l.log.Every = 3
+	f := &footer.Footer{Kind: footer.Record}
+	for i := range int32(2000) {
+		f.Spans = append(f.Spans, footer.Span{Stream: sdk.Stream{Partition: i}, Interval: coverage.Interval{Next: 1}})
+	}
+	if err := l.log.Append(t.Context(), func() (*Temp, *footer.Footer, error) { return l.plain(f) }); err != nil {
+		t.Fatal(err)
+	}
+	for i := range int64(12) {
+		if rb, err := commit(l, streamA, sdk.Epoch{}, i, i+1); rb != nil || err != nil || last(l)-checkpoint(l) > l.log.Every {
+			t.Fatalf("commit %d follows checkpoint %d: %v, %v", last(l), checkpoint(l), rb, err)
+		}
+	}
+}
