@@ -68,21 +68,32 @@ func (st *Store) rows(ctx context.Context, q querier, lane string, names map[str
 	return out, err
 }
 
-// read reads the coverage of streams, by id, as it is stored: with what was
+// readRaw reads raw's coverage of streams, by id, as it is stored: with what was
 // pruned since, which must not be written again.
-func (st *Store) read(ctx context.Context, q querier, lane string, found map[sdk.Stream]stream) (map[streamID]*coverage.Set, error) {
-	rows, err := st.rows(ctx, q, lane, namesOf(found))
+func (st *Store) readRaw(ctx context.Context, q querier, found map[sdk.Stream]stream) (map[streamID]*coverage.Set, error) {
+	rows, err := st.rows(ctx, q, sdk.LaneRaw, namesOf(found))
 	if err != nil {
 		return nil, err
 	}
 	out := map[streamID]*coverage.Set{}
+	for _, s := range found {
+		out[s.id] = &coverage.Set{}
+	}
 	for _, i := range rows {
-		if out[i.stream] == nil {
-			out[i.stream] = &coverage.Set{}
-		}
 		i.addTo(out[i.stream])
 	}
+	for _, s := range found {
+		s.voidPruned(out[s.id])
+	}
 	return out, nil
+}
+
+// voidPruned closes the holes below the raw floor, which somebody has made by deleting
+// coverage. Nothing is written there, so they would stay for ever.
+func (s stream) voidPruned(raw *coverage.Set) {
+	for _, hole := range raw.Holes(coverage.Interval{Next: s.floor}) {
+		raw.AddVoid(coverage.Void{Interval: hole, Reason: coverage.Pruned})
+	}
 }
 
 // Coverage returns what a lane holds of each stream. What another transaction
@@ -106,7 +117,7 @@ func (st *Store) Coverage(ctx context.Context, conn *pgx.Conn, lane string, stre
 	return out, nil
 }
 
-// lane reads the coverage of streams; one that has none is not in the result.
+// lane reads the coverage of streams; one that is unknown is not in the result.
 func (st *Store) lane(ctx context.Context, q querier, lane string, streams []sdk.Stream) (map[sdk.Stream]*sdk.StreamCoverage, error) {
 	found, err := st.find(ctx, q, distinct(streams), noLock)
 	if err != nil {
@@ -118,18 +129,22 @@ func (st *Store) lane(ctx context.Context, q querier, lane string, streams []sdk
 		return nil, err
 	}
 	out := map[sdk.Stream]*sdk.StreamCoverage{}
+	for k := range found {
+		out[k] = &sdk.StreamCoverage{Stream: k, Set: &coverage.Set{}}
+	}
 	for _, i := range rows {
-		k := byID[i.stream]
-		if out[k] == nil {
-			out[k] = &sdk.StreamCoverage{Stream: k, Set: &coverage.Set{}}
-		}
-		switch {
+		switch k := byID[i.stream]; {
 		case lane == sdk.LaneRaw:
 			i.addRawTo(out[k].Set, found[k].floor)
 		case i.reason == setAside:
 			out[k].SetAside = append(out[k].SetAside, i.Interval)
 		default:
 			i.addTo(out[k].Set)
+		}
+	}
+	for k, s := range found {
+		if lane == sdk.LaneRaw {
+			s.voidPruned(out[k].Set)
 		}
 	}
 	return out, nil

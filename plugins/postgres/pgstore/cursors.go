@@ -45,7 +45,7 @@ func (st *Store) Cursors(ctx context.Context, conn *pgx.Conn, streams []sdk.Stre
 		if err != nil {
 			return err
 		}
-		sets, err := st.read(ctx, tx, sdk.LaneRaw, found)
+		sets, err := st.readRaw(ctx, tx, found)
 		if err != nil {
 			return err
 		}
@@ -65,11 +65,7 @@ func (st *Store) Cursors(ctx context.Context, conn *pgx.Conn, streams []sdk.Stre
 
 // queueCursor appends a stream's cursor to out, if it has one.
 func (st *Store) queueCursor(b *pgx.Batch, k sdk.Stream, id streamID, set *coverage.Set, out *[]sdk.Cursor) {
-	frontier := int64(0)
-	if set != nil {
-		frontier = set.FirstHole()
-	}
-	b.Queue("select position, token, crc from "+st.t.cursors+" where stream = $1 and position <= $2 order by position desc limit 1", id, frontier).Query(func(rows pgx.Rows) error {
+	b.Queue("select position, token, crc from "+st.t.cursors+" where stream = $1 and position <= $2 order by position desc limit 1", id, set.FirstHole()).Query(func(rows pgx.Rows) error {
 		c := sdk.Cursor{Stream: k}
 		var crc int32
 		_, err := pgx.ForEachRow(rows, []any{&c.Position, &c.Token, &crc}, func() error {

@@ -23,8 +23,8 @@ func (st *Store) replaced(empty bool) error {
 		what = "is empty"
 		goOn = fmt.Sprintf("To go on without the old rows, run: insert into %s values (%s, 0, %d) on conflict (target) do update set file = excluded.file;", st.t.targets, name, emptiedOnPurpose)
 	}
-	return sdk.Errorf(sdk.KindFatal, "", "table %s %s, so that what it held would be skipped. Restore it if that was an accident. To read everything from the source again, run: delete from %s where stream in (select id from %s where target = %s); %s",
-		st.target, what, st.t.coverage, st.t.streams, name, goOn)
+	return sdk.Errorf(sdk.KindFatal, "", "table %s %s, so that what it held would be skipped. Restore it if that was an accident. To read everything from the source again, run: with again as (update %s set raw_floor = 0 where target = %s returning id) delete from %s where stream in (select id from again); %s",
+		st.target, what, st.t.streams, name, st.t.coverage, goOn)
 }
 
 // pruneAll records that every stream was pruned up to its first hole. What was
@@ -38,7 +38,7 @@ func (st *Store) pruneAll(ctx context.Context, tx pgx.Tx) error {
 	if err != nil {
 		return err
 	}
-	sets, err := st.read(ctx, tx, sdk.LaneRaw, found)
+	sets, err := st.readRaw(ctx, tx, found)
 	if err != nil {
 		return err
 	}

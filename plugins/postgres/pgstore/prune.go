@@ -49,8 +49,8 @@ func (st *Store) pruneStream(ctx context.Context, conn *pgx.Conn, p sdk.Prune, d
 	if !known {
 		return out, nil
 	}
-	sets, err := st.read(ctx, conn, sdk.LaneRaw, found)
-	if err != nil || sets[s.id] == nil {
+	sets, err := st.readRaw(ctx, conn, found)
+	if err != nil {
 		return out, err
 	}
 	out.RawFloor = s.floor

@@ -52,17 +52,14 @@ func (st *Store) recordRaw(ctx context.Context, tx pgx.Tx, records []sdk.Coverag
 			return sdk.Errorf(sdk.KindFenced, "", "%s", reason)
 		}
 	}
-	sets, err := st.read(ctx, tx, sdk.LaneRaw, found)
+	sets, err := st.readRaw(ctx, tx, found)
 	if err != nil {
 		return err
 	}
 	b := &pgx.Batch{}
 	for _, r := range records {
-		id := found[r.Stream].id
-		if sets[id] == nil {
-			sets[id] = &coverage.Set{}
-		}
-		st.queueRecord(b, found[r.Stream], sets[id], r)
+		s := found[r.Stream]
+		st.queueRecord(b, s, sets[s.id], r)
 	}
 	return tx.SendBatch(ctx, b).Close()
 }

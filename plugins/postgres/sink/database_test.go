@@ -96,6 +96,7 @@ func TestBothWaysOutOfAnEmptiedTable(t *testing.T) {
 				s := r.sink()
 				e := r.acquire(s, "one", streamA)[0]
 				r.open(s).deliver(span(t, e, 0, 10), span(t, e, 20, 30))
+				r.prune(s, false, sdk.Prune{Below: 4})
 				r.exec(empty)
 				_, err := r.tryOpen(s)
 				wantFatal(t, err, "is empty")

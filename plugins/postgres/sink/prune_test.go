@@ -242,3 +242,20 @@ func TestPruneOfPositionsWithoutRows(t *testing.T) {
 		t.Errorf("%d rows, held %s", r.rows(), r.held(s, streamB))
 	}
 }
+
+func TestDeletedCoverageLeavesNoHoleWhereRawWasPruned(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, shared)
+	s := r.sink()
+	e := r.acquire(s, "one", streamA)[0]
+	r.open(s).deliver(span(t, e, 0, 10))
+	r.prune(s, false, sdk.Prune{Below: 4})
+	r.exec("delete from _twg.coverage")
+	if got := r.rawOf(s); got != "[] [{{0 4} pruned}] 4" {
+		t.Error(got)
+	}
+	r.open(s).deliver(span(t, e, 4, 20))
+	if got := r.prune(s, false, sdk.Prune{Below: 15}); got != "floor 15 rows 11" || r.rows() != 5 {
+		t.Errorf("%s, and %d rows are left", got, r.rows())
+	}
+}
