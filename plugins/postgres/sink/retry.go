@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"time"
 
 	"github.com/twg-io/twg/plugins/postgres/pgstore"
@@ -37,6 +38,9 @@ func newTroubles(set Settings) troubles {
 func advise(err error) error {
 	if verdict.Code(err) == insufficientPrivilege && sdk.KindOf(err) != sdk.KindFatal {
 		return fmt.Errorf(`%w; grant what docs/plugins/postgres.md lists under "Privileges"`, err)
+	}
+	if errors.Is(err, net.ErrClosed) {
+		return fmt.Errorf("%w; the other side has ended it: see the server's log, idle_session_timeout, and any pooler or firewall", err)
 	}
 	return err
 }
