@@ -5,6 +5,7 @@ package pgdial
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"strconv"
@@ -47,6 +48,7 @@ type Dialer struct {
 	trouble *trouble.Tracker
 	// sessionPool is set once a pooler was found to be in session mode.
 	sessionPool *atomic.Bool
+	whenFull    func() (giveUp bool) // may be nil
 }
 
 // New reads a DSN. Its error does not repeat it: there may be a password.
@@ -59,7 +61,7 @@ func New(text string, opt Options) (*Dialer, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Dialer{dsn, cfg, opt, trouble.New("connect", opt.RefusalPatience), new(atomic.Bool)}, nil
+	return &Dialer{dsn, cfg, opt, trouble.New("connect", opt.RefusalPatience), new(atomic.Bool), nil}, nil
 }
 
 // Target is the database's name, for people.
@@ -72,6 +74,17 @@ func (d *Dialer) Target() string {
 func (d *Dialer) Within(bound time.Duration) *Dialer {
 	out := *d
 	out.opt.Bound = bound
+	return &out
+}
+
+// ErrGivenUp ends a Connect that its caller can do without.
+var ErrGivenUp = errors.New("the server has no connection left")
+
+// WhenFull returns a dialer like d whose Connect calls f after each attempt that a limit
+// on connections has refused. If f says so, it returns ErrGivenUp.
+func (d *Dialer) WhenFull(f func() (giveUp bool)) *Dialer {
+	out := *d
+	out.whenFull = f
 	return &out
 }
 
@@ -90,6 +103,10 @@ func (d *Dialer) Connect(ctx context.Context) (*pgx.Conn, error) {
 		if err == nil {
 			d.trouble.Done()
 			return conn, nil
+		}
+		if d.whenFull != nil && isFull(err) && d.whenFull() {
+			d.trouble.Done()
+			return nil, ErrGivenUp
 		}
 		if last == nil || ctx.Err() == nil { // an attempt that was cut short says less than the one before
 			last = d.trouble.Wait(d.explain(err))

@@ -17,10 +17,18 @@ func (d *Dialer) explain(err error) error {
 		err = refused
 	} else if pgconn.Timeout(err) || errors.Is(err, context.DeadlineExceeded) {
 		err = fmt.Errorf("nobody answers in time; check the address, firewalls and a pooler's pool_size: %w", err)
+	} else if isFull(err) {
+		err = fmt.Errorf(`no connection is left, and twg itself may hold them; allow as many as docs/plugins/postgres.md lists under "Connecting": %w`, err)
 	} else if invalid := d.invalidCertificate(time.Now()); invalid != "" {
 		err = fmt.Errorf("%s: %w", invalid, err)
 	}
 	return fmt.Errorf("connect to %s: %w", d.Target(), oneLine{err})
+}
+
+// isFull reports that the server, the database or the role is at its limit of connections.
+func isFull(err error) bool {
+	pg, ok := errors.AsType[*pgconn.PgError](err)
+	return ok && pg.Code == "53300"
 }
 
 // refusedParameter is the error for a parameter of the DSN that the server or a

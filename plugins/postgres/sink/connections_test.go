@@ -4,6 +4,7 @@ package sink
 
 import (
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/twg-io/twg/sdk"
@@ -22,6 +23,7 @@ func TestConnectionsFollowPartitionsCoresAndRoom(t *testing.T) {
 		"files share one":        {8, []int32{0, 0, 0}, "", "", 1},
 		"as configured":          {8, []int32{0, 1, 2}, "", `,"connections":1`, 1},
 		"the second is refused":  {8, []int32{0, 1, 2}, "alter role ROLE connection limit 2", "", 1},
+		"only one is allowed":    {8, []int32{0, 1, 2}, "alter role ROLE connection limit 1", "", 1},
 		"the role has few":       {8, []int32{0, 1, 2}, "alter role ROLE connection limit 10", "", 1},
 		"the database has few":   {8, []int32{0, 1, 2}, "alter database DB connection limit 10", "", 1},
 	} {
@@ -48,5 +50,51 @@ func TestConnectionsFollowPartitionsCoresAndRoom(t *testing.T) {
 			}
 			r.fatal(ses.Close(t.Context()))
 		})
+	}
+}
+
+// withOneConnection returns a rig for the owner of r's database, who may connect once.
+func (r *rig) withOneConnection() *rig {
+	plain, role := r.newRole()
+	r.exec("alter database "+r.connect().Config().Database+" owner to "+role, "alter role "+role+" connection limit 1")
+	return plain
+}
+
+func TestStoreAndSessionShareTheOnlyConnection(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, shared)
+	plain := r.withOneConnection()
+	s := plain.sink()
+	_, err := s.Streams(t.Context()) // as a host does first
+	r.fatal(err)
+	e := plain.acquire(s, "one", streamA)[0]
+	for from := int64(0); from < 300; from += 100 {
+		ses := plain.open(s)
+		var wg sync.WaitGroup
+		wg.Go(func() {
+			for range 20 {
+				if _, err := s.Acquire(t.Context(), "one", []sdk.Stream{streamB}); err != nil {
+					t.Error(err)
+				}
+			}
+		})
+		for at := from; at < from+100; at += 5 {
+			ses.deliver(span(t, e, at, at+5))
+		}
+		wg.Wait()
+		ses.abort()
+	}
+	if got := plain.held(s, streamA); got != held(0, 300) || r.rows() != 300 {
+		t.Errorf("it holds %s and %d rows", got, r.rows())
+	}
+}
+
+func TestAFullServerIsExplained(t *testing.T) {
+	t.Parallel()
+	plain := newRig(t, shared).withOneConnection()
+	s := plain.sink()
+	plain.open(s)
+	if _, err := s.Streams(t.Context()); sdk.KindOf(err) != sdk.KindRetryable || !strings.Contains(err.Error(), `under "Connecting"`) {
+		t.Errorf("recovery must not take the gating path's connection: %v", err)
 	}
 }

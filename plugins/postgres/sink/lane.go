@@ -13,12 +13,13 @@ import (
 )
 
 // lane is a connection and what it knows of the streams that it writes. One
-// goroutine, run, owns it.
+// goroutine, run, owns it, and may lend the connection.
 type lane struct {
-	w   *writer
-	cfg *config
-	db  *opened
-	out *rawtable.Writer
+	w    *writer
+	cfg  *config
+	db   *opened
+	out  *rawtable.Writer
+	loan *loan
 
 	states map[pgstore.Claim]*pgstore.State
 	epochs map[sdk.Stream]sdk.Epoch // of each stream's latest claim
@@ -31,7 +32,7 @@ type lane struct {
 }
 
 func newLane(w *writer, cfg *config, o *opened, t *trouble.Tracker) *lane {
-	return &lane{w: w, cfg: cfg, db: o, trouble: t, states: map[pgstore.Claim]*pgstore.State{}, epochs: map[sdk.Stream]sdk.Epoch{}}
+	return &lane{w: w, cfg: cfg, db: o, loan: newLoan(o), trouble: t, states: map[pgstore.Claim]*pgstore.State{}, epochs: map[sdk.Stream]sdk.Epoch{}}
 }
 
 func (l *lane) discard() { pgdial.Discard(l.db.conn) }
@@ -39,7 +40,11 @@ func (l *lane) discard() { pgdial.Discard(l.db.conn) }
 // run writes what comes until the queue is closed, ctx ends or something fails.
 func (l *lane) run(ctx context.Context, q *sinkkit.Queue) error {
 	defer l.discard()
-	if err := q.Drain(ctx, l.writer()); err != nil {
+	write := l.writer()
+	err := q.Drain(ctx, func(ctx context.Context, jobs []*sinkkit.Job) error {
+		return l.loan.write(ctx, func() error { return write(ctx, jobs) })
+	})
+	if l.loan.end(); err != nil {
 		return l.whyEnded(ctx, err)
 	}
 	return nil

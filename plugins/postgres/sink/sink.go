@@ -70,6 +70,13 @@ func (c *config) within(bound time.Duration) *config {
 	return &out
 }
 
+// whenFull is as for pgdial.Dialer.
+func (c *config) whenFull(f func() (giveUp bool)) *config {
+	out := *c
+	out.dial = c.dial.WhenFull(f)
+	return &out
+}
+
 // opened is a connection whose database has the table and the store.
 type opened struct {
 	conn  *pgx.Conn
@@ -118,6 +125,10 @@ func (s *Sink) Open(ctx context.Context, ses sdk.Session) (sdk.Writer, error) {
 	if err != nil {
 		return nil, err
 	}
+	cfg = cfg.whenFull(func() bool {
+		s.hangUpIdle()
+		return false
+	})
 	return s.sessions.Open(ctx, func() (*writer, error) { return newWriter(ctx, cfg, ses) })
 }
 

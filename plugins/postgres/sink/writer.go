@@ -14,11 +14,12 @@ import (
 type writer struct {
 	*sinkkit.Batcher
 	token [16]byte // the session, at the server
+	loan  *loan    // of the first lane
 }
 
 func newWriter(ctx context.Context, cfg *config, ses sdk.Session) (*writer, error) {
 	limits := sinkkit.Limits{Rows: int64(cfg.set.MaxTxRows), Bytes: int64(cfg.set.MaxTxBytes), Age: cfg.set.Linger}
-	w := &writer{sinkkit.NewBatcher(ses, limits, sinkkit.EpochFitsRole, checkName), pgstore.NewSession()}
+	w := &writer{Batcher: sinkkit.NewBatcher(ses, limits, sinkkit.EpochFitsRole, checkName), token: pgstore.NewSession()}
 	workers, err := w.connect(ctx, cfg, max(cfg.set.Connections, 1))
 	switch {
 	case err != nil:
@@ -45,6 +46,7 @@ func (w *writer) connect(ctx context.Context, cfg *config, n int) (workers []sin
 		l := newLane(w, cfg, o, cfg.troubles.write[i])
 		lanes, workers = append(lanes, l), append(workers, l.run)
 	}
+	w.loan = lanes[0].loan
 	return workers, nil
 }
 

@@ -1,0 +1,102 @@
+package sink
+
+import (
+	"context"
+	"errors"
+	"sync"
+
+	"github.com/twg-io/twg/plugins/postgres/pgdial"
+	"github.com/twg-io/twg/plugins/postgres/trouble"
+	"github.com/twg-io/twg/sdk"
+)
+
+// line is a connection for calls of the store, one at a time. It is opened when
+// it is needed. One that failed is not used again; whoever called tries again.
+type line struct {
+	mu      sync.Mutex
+	conn    *opened
+	loan    *loan // set instead of conn if the server had none left
+	trouble *trouble.Tracker
+}
+
+// with calls f with the connection for what the gating path waits for.
+func (s *Sink) with(ctx context.Context, f func(*opened) error) error { return s.call(ctx, &s.raw, f) }
+
+// call calls f with the line's connection.
+func (s *Sink) call(ctx context.Context, l *line, f func(*opened) error) error {
+	cfg, err := s.config()
+	if err != nil {
+		return err
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.trouble == nil {
+		l.trouble = trouble.New("store", cfg.set.RefusalPatience)
+	}
+	for err = errLoanOver; errors.Is(err, errLoanOver); {
+		if err = s.connect(ctx, cfg, l); err == nil {
+			err = l.use(ctx, func(o *opened) error {
+				defer cfg.dial.Watch(ctx, o.conn)()
+				return l.trouble.Note(advise(f(o)))
+			})
+		}
+	}
+	return err
+}
+
+// connect gives l a connection or a loan, unless it has one. Only raw's line makes
+// room and borrows: the gating path must not wait for what the other lanes do.
+func (s *Sink) connect(ctx context.Context, cfg *config, l *line) (err error) {
+	if l.conn != nil || l.loan != nil {
+		return nil
+	}
+	if l == &s.raw {
+		cfg = cfg.whenFull(func() bool {
+			if l.loan = s.liveLoan(); l.loan == nil {
+				s.hangUpIdle()
+			}
+			return l.loan != nil
+		})
+	}
+	if l.conn, err = cfg.open(ctx); errors.Is(err, pgdial.ErrGivenUp) {
+		return nil
+	}
+	return err
+}
+
+func (l *line) use(ctx context.Context, f func(*opened) error) (err error) {
+	if l.loan != nil {
+		err = l.loan.borrow(ctx, f)
+	} else {
+		err = f(l.conn)
+	}
+	if spoils(err) {
+		l.hangUp()
+	}
+	return err
+}
+
+// spoils reports whether a connection may be in any state after err.
+func spoils(err error) bool {
+	return err != nil && sdk.KindOf(err) != sdk.KindFenced && sdk.KindOf(err) != sdk.KindRejected
+}
+
+func (l *line) hangUp() {
+	if l.conn != nil {
+		pgdial.Discard(l.conn.conn)
+	}
+	l.conn, l.loan = nil, nil
+}
+
+// hangUpIdle makes room at a server that is full.
+func (s *Sink) hangUpIdle() {
+	for _, l := range []*line{&s.raw, &s.lanes} {
+		if l.mu.TryLock() {
+			l.hangUp()
+			l.mu.Unlock()
+		}
+	}
+	if o := s.spare.take(); o != nil {
+		pgdial.Discard(o.conn)
+	}
+}
