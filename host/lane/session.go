@@ -41,7 +41,7 @@ func (l *Lane) Run(ctx context.Context) {
 		return
 	}
 	loop := sinksession.Loop{Backoff: backoff, OnRetry: l.announceRetry}
-	loop.KeepOpen(ctx, func(id uint64) error { return l.serveSession(ctx, id) })
+	loop.KeepOpen(ctx, func(id uint64) (bool, error) { return l.serveSession(ctx, id) })
 }
 
 // announceRetry publishes when the next session opens. It does not log a kill, which
@@ -56,7 +56,7 @@ func (l *Lane) announceRetry(err error, d time.Duration) {
 }
 
 // serveSession opens a session and serves it until it fails or ctx ends.
-func (l *Lane) serveSession(ctx context.Context, id uint64) error {
+func (l *Lane) serveSession(ctx context.Context, id uint64) (wrote bool, _ error) {
 	ses := &session{Session: sinksession.New(nil), sent: map[uint64]*piece{}}
 	w, err := l.cfg.Sink.Open(ctx, sdk.Session{
 		ID: id, Role: sdk.RoleSecondary, Pipeline: l.cfg.Pipeline, Owner: l.cfg.Owner, Limits: l.cfg.Limits,
@@ -65,7 +65,7 @@ func (l *Lane) serveSession(ctx context.Context, id uint64) error {
 	})
 	if err != nil {
 		l.sessionEnded(nil, err)
-		return err
+		return false, err
 	}
 	l.mu.Lock()
 	l.ses = ses
@@ -76,7 +76,7 @@ func (l *Lane) serveSession(ctx context.Context, id uint64) error {
 		func(ctx context.Context) { l.flushLoop(ctx, ses, w) },
 		l.checkLoop)
 	l.sessionEnded(ses, err)
-	return err
+	return ses.madeDurable, err
 }
 
 // closeWriter closes w gracefully if the lane is ending, and aborts it otherwise.

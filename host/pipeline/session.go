@@ -2,7 +2,9 @@ package pipeline
 
 import (
 	"context"
+	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/twg-io/twg/host/internal/sinksession"
@@ -18,6 +20,7 @@ type session struct {
 	charge                  func(*sdk.Batch) int64
 	wakeLoop                func()
 	wakeWriter, wakeFlusher chan struct{}
+	madeDurable             atomic.Bool
 
 	mu      sync.Mutex
 	queue   []*sdk.Batch
@@ -32,6 +35,12 @@ type session struct {
 func newSession(id uint64, stop <-chan struct{}, charge func(*sdk.Batch) int64, wakeLoop func()) *session {
 	return &session{id: id, charge: charge, wakeLoop: wakeLoop, wakeWriter: make(chan struct{}, 1), wakeFlusher: make(chan struct{}, 1),
 		Session: sinksession.New(stop)}
+}
+
+func (s *session) noteReceipt(r sdk.Receipt) {
+	if slices.ContainsFunc(r.Outcomes, func(o sdk.Outcome) bool { return o.Kind == sdk.Durable }) {
+		s.madeDurable.Store(true)
+	}
 }
 
 func (s *session) push(b *sdk.Batch) {

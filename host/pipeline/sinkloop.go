@@ -16,9 +16,10 @@ func (p *Pipeline) runSink(ctx, end context.Context) {
 		ses, retry := current, time.Now().Add(delay)
 		p.box.post(func() { p.onSessionFailed(ses, err, retry) })
 	}}
-	loop.KeepOpen(ctx, func(id uint64) error {
+	loop.KeepOpen(ctx, func(id uint64) (bool, error) {
 		current = newSession(id, p.stopSink, p.health.budget.charge, p.box.nudge)
-		return p.serveSession(ctx, end, current)
+		err := p.serveSession(ctx, end, current)
+		return current.madeDurable.Load(), err
 	})
 }
 
@@ -26,7 +27,7 @@ func (p *Pipeline) runSink(ctx, end context.Context) {
 func (p *Pipeline) serveSession(ctx, end context.Context, ses *session) error {
 	w, err := p.cfg.Gate().Open(ctx, sdk.Session{
 		ID: ses.id, Role: sdk.RoleGating, Pipeline: p.cfg.Name, Owner: p.cfg.Owner, Limits: p.cfg.Limits, Granularity: p.cfg.sinkGranularity(),
-		Report:  func(r sdk.Receipt) { p.box.post(func() { p.onReceipt(ses, r) }) },
+		Report:  func(r sdk.Receipt) { ses.noteReceipt(r); p.box.post(func() { p.onReceipt(ses, r) }) },
 		Flushed: func(uint64) {}, // a sink that gates is durable
 		Fail:    ses.Fail,
 	})

@@ -14,7 +14,7 @@ import (
 // ErrStopped ends a session, and the loop around it, on request.
 var ErrStopped = errors.New("stopped")
 
-// HealthyAfter is how long a session must last to reset the backoff.
+// HealthyAfter is how long a session that makes nothing durable must last to reset the backoff.
 const HealthyAfter = 30 * time.Second
 
 // Loop repeats work on a sink and backs off while it fails.
@@ -57,14 +57,14 @@ func (l Loop) Run(ctx context.Context, round func() Round) {
 }
 
 // KeepOpen runs one session after another. serve opens a session with the given
-// id and returns why it ended.
-func (l Loop) KeepOpen(ctx context.Context, serve func(id uint64) error) {
+// id, and returns whether it made anything durable and why it ended.
+func (l Loop) KeepOpen(ctx context.Context, serve func(id uint64) (wrote bool, _ error)) {
 	id := RandomID()
 	l.Run(ctx, func() Round {
 		id++
 		began := time.Now()
-		err := serve(id)
-		return Round{Err: err, Progress: time.Since(began) > HealthyAfter}
+		wrote, err := serve(id)
+		return Round{Err: err, Progress: wrote || time.Since(began) > HealthyAfter}
 	})
 }
 
