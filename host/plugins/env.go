@@ -7,9 +7,9 @@ import (
 )
 
 // sharedEnv lists the environment variables that every plugin inherits: paths,
-// certificates, proxies and locale. A trailing * matches any suffix.
+// certificates, proxies, locale and cores. A trailing * matches any suffix.
 var sharedEnv = []string{
-	"PATH", "HOME", "TMPDIR", "TZ", "LANG", "LC_*", "SSL_CERT_*",
+	"PATH", "HOME", "TMPDIR", "TZ", "LANG", "LC_*", "SSL_CERT_*", "GOMAXPROCS",
 	"HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY", "http_proxy", "https_proxy", "no_proxy",
 }
 
