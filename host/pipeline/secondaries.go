@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/twg-io/twg/host/lane"
 	"github.com/twg-io/twg/host/recovery"
@@ -54,13 +55,25 @@ func (sec *secondaries) drain(ctx context.Context) {
 		close(sec.stopRecovery)
 	}
 	sec.eachLane(func(l *lane.Lane) {
+		defer sec.explainWait(l.Status().Name)()
 		if err := l.Drain(ctx); err != nil {
 			sec.log.Warn("the lane's last coverage was not recorded; recovery delivers it again", "error", err)
 		}
 	})
 	for _, w := range sec.workers {
+		over := sec.explainWait(w.lane)
 		w.Drain(ctx)
+		over()
 	}
+}
+
+// explainAfter is how long a stop may wait for a secondary without saying so.
+const explainAfter = 3 * time.Second
+
+func (sec *secondaries) explainWait(sink string) (over func() bool) {
+	return time.AfterFunc(explainAfter, func() {
+		sec.log.Info("the stop waits for a secondary's answers, or for raw to record them, until shutdown_timeout; recovery would repeat the rest", "sink", sink)
+	}).Stop
 }
 
 func (sec *secondaries) status() []SecondaryStatus {

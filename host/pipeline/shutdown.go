@@ -84,7 +84,15 @@ func (p *Pipeline) closeAll(end context.Context, stopReading func()) {
 		case <-end.Done():
 		}
 	}
+	p.reportUnwritten()
 	p.assigned.abandonRevokes()
 	p.secondaries.drain(end)
 	p.final = p.snapshot()
+}
+
+// reportUnwritten explains a stop that ends without an error, and yet leaves records behind.
+func (p *Pipeline) reportUnwritten() {
+	if !p.out.empty() && !p.halting() {
+		p.log.Warn("the stop does not wait for a sink that is away; what it has not confirmed is read again next time, if the source still has it")
+	}
 }

@@ -83,7 +83,7 @@ func (r *Worker) Drain(ctx context.Context) {
 		<-r.delivering
 	case <-ctx.Done():
 		if len(r.delivering) > 0 {
-			r.log.Warn("the stop did not wait any longer for the answers to rebuilt records; they will be sent again")
+			r.log.Warn("the stop did not wait any longer for the secondary to answer rebuilt records, or for raw to record that; they will be sent again")
 		}
 	}
 }
