@@ -1,6 +1,7 @@
 package main
 
 import (
+	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -76,4 +77,16 @@ func TestPruneBoundsAgainstModel(t *testing.T) {
 			t.Fatalf("below %d, want %d", got, want)
 		}
 	})
+}
+
+func TestAPruneOfFilesSaysWhyItDeletesNothing(t *testing.T) {
+	for _, c := range []struct {
+		report pruneReport
+		says   bool
+	}{{pruneReport{inFiles: true}, true}, {pruneReport{inFiles: true, Rows: 1}, false}, {pruneReport{}, false}} {
+		var out strings.Builder
+		if err := c.report.write(&out); err != nil || strings.Contains(out.String(), "deleted whole") != c.says {
+			t.Errorf("%+v: %s%v", c.report, &out, err)
+		}
+	}
 }

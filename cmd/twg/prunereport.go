@@ -15,6 +15,7 @@ type pruneReport struct {
 	DryRun  bool          `json:"dry_run"`
 	Streams []prunedTally `json:"streams"`
 	Rows    int64         `json:"rows"`
+	inFiles bool
 }
 
 type prunedTally struct {
@@ -85,6 +86,9 @@ func (r pruneReport) write(w io.Writer) error {
 	t.w.Flush()
 	for _, s := range r.Streams {
 		s.warn(&b, names.text(s.streamName), r.DryRun)
+	}
+	if r.inFiles && r.Rows == 0 {
+		b.WriteString("Files are deleted whole, oldest first, and only if all their rows may go.\n")
 	}
 	_, err := io.WriteString(w, b.String())
 	return err

@@ -140,7 +140,7 @@ func (c *rawPruneCmd) Run(ctx context.Context, a *app) error {
 	if err != nil {
 		return f.about(p, fmt.Errorf("prune sink %q: %w; what was deleted before stays deleted, and the same command goes on", p.gate().Name, err))
 	}
-	report.Gate = p.gate().Name
+	report.Gate, report.inFiles = p.gate().Name, p.gate().plugin.caps.HoldsUntilClose
 	report.done(done, s)
 	if c.JSON {
 		return writeJSON(f.app, report)
