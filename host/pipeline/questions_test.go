@@ -53,7 +53,7 @@ func TestAnEmptiedSecondaryRaisesOneAlarmInARunUntilCaughtUp(t *testing.T) {
 			c := table.behind(topic, raw, table.tables(t, everyTenth, 100))
 			c.UntilCaughtUp = true
 			p, err := run(t, c)
-			if got := p.Status().Alarms; err != nil || int(got) != alarms {
+			if got := p.Status().Alarms; err != nil || got != alarms {
 				t.Errorf("%d alarms, want %d: %v", got, alarms, err)
 			}
 			table.want(t, part(1), 0, 6)
