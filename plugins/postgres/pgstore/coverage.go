@@ -60,7 +60,7 @@ func (st *Store) rows(ctx context.Context, q querier, lane string, names map[str
 	var crc int32
 	err = forEach(ctx, q, sql, []any{slices.Collect(maps.Keys(names)), lane}, []any{&i.stream, &i.reason, &i.From, &i.Next, &crc}, func() error {
 		if k := names[i.stream]; crc != intervalSum(k, lane, i.reason, i.Interval) {
-			return st.damaged(st.t.coverage, i.stream, k, fmt.Sprintf("[%d,%d)", i.From, i.Next))
+			return st.damagedInterval(k, lane, i)
 		}
 		out = append(out, i)
 		return nil

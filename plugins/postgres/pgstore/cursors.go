@@ -70,7 +70,7 @@ func (st *Store) queueCursor(b *pgx.Batch, k sdk.Stream, id streamID, set *cover
 		var crc int32
 		_, err := pgx.ForEachRow(rows, []any{&c.Position, &c.Token, &crc}, func() error {
 			if crc != cursorSum(k, c) {
-				return st.damaged(st.t.cursors, id, k, fmt.Sprintf("of position %d", c.Position))
+				return st.damaged(st.t.cursors, id, k, fmt.Sprintf("of position %d", c.Position), "")
 			}
 			*out = append(*out, c)
 			return nil

@@ -45,9 +45,14 @@ func appendText(b []byte, s string) []byte {
 }
 
 // damaged refuses a row whose checksum is wrong. To believe it could skip what
-// is nowhere.
-func (st *Store) damaged(table string, id streamID, k sdk.Stream, row string) error {
-	where := fmt.Sprintf("where stream = '%s'", pgtype.UUID{Bytes: id, Valid: true})
-	return sdk.Errorf(sdk.KindFatal, "", "the row %s of stream %s in %s does not match its checksum: it was damaged, or changed by hand. Restore the database; or delete from %s %s, and all of the stream is read from the source again",
+// is nowhere. filter narrows down the rows to delete.
+func (st *Store) damaged(table string, id streamID, k sdk.Stream, row, filter string) error {
+	where := fmt.Sprintf("where stream = '%s'%s", pgtype.UUID{Bytes: id, Valid: true}, filter)
+	return sdk.Errorf(sdk.KindFatal, "", "the row %s of stream %s in %s does not match its checksum: it was damaged, or changed by hand. Restore the database; or, to have what those rows stood for delivered again, run: delete from %s %s;",
 		row, k, table, table, where)
+}
+
+// damagedInterval spares the other lanes, which would seem to have lost what raw has pruned.
+func (st *Store) damagedInterval(k sdk.Stream, lane string, i interval) error {
+	return st.damaged(st.t.coverage, i.stream, k, fmt.Sprintf("[%d,%d)", i.From, i.Next), " and lane = "+Literal(lane))
 }

@@ -2,7 +2,6 @@ package pgstore
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 
@@ -57,7 +56,7 @@ func (st *Store) Refresh(ctx context.Context, conn *pgx.Conn, states []*State) e
 	return forEach(ctx, conn, sql, []any{slices.Collect(maps.Keys(byID))}, []any{&i.stream, &lane, &i.reason, &i.From, &i.Next, &crc}, func() error {
 		for _, s := range byID[i.stream] {
 			if crc != intervalSum(s.Stream, lane, i.reason, i.Interval) {
-				return st.damaged(st.t.coverage, i.stream, s.Stream, fmt.Sprintf("[%d,%d)", i.From, i.Next))
+				return st.damagedInterval(s.Stream, lane, i)
 			}
 			s.take(lane, i)
 		}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/twg-io/twg/sdk"
+	"github.com/twg-io/twg/sdk/coverage"
 )
 
 // State that was truncated, changed, deleted or rolled back is refused, or what
@@ -110,4 +111,19 @@ func refusal(err error) string {
 		return "refused: " + err.Error()
 	}
 	return "tried again for ever: " + err.Error()
+}
+
+func TestTheAdviceForDamagedCoverageSparesOtherLanes(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, shared)
+	s := r.sink()
+	r.open(s).deliver(span(t, r.acquire(s, "one", streamA)[0], 0, 10))
+	r.fatal(s.Record(t.Context(), "lake", []sdk.CoverageRecord{{Stream: streamA, Held: []coverage.Interval{{Next: 10}}}}))
+	r.exec("update _twg.coverage set crc = crc # 1 where lane = 'raw'")
+	_, err := s.Coverage(t.Context(), sdk.LaneRaw, []sdk.Stream{streamA})
+	wantFatal(t, err, "checksum")
+	r.exec(advice(err, 0))
+	if got := r.held(s, streamA); got != held() || r.number("select count(*) from _twg.coverage where lane = 'lake'") != 1 {
+		t.Errorf("raw holds %s, or the lake's coverage is gone", got)
+	}
 }
