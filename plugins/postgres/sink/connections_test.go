@@ -98,3 +98,25 @@ func TestAFullServerIsExplained(t *testing.T) {
 		t.Errorf("recovery must not take the gating path's connection: %v", err)
 	}
 }
+
+func TestTheStoreLeavesABlockedSessionOnceThereIsRoom(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, shared)
+	plain := r.withOneConnection()
+	s := plain.sink()
+	ses := plain.open(s)
+	e := plain.acquire(s, "one", streamA)[0]
+	r.exec("alter role " + s.raw.loan.db.conn.Config().User + " connection limit -1")
+	locker := r.connect()
+	_, err := locker.Exec(t.Context(), "begin; lock table raw in share mode")
+	r.fatal(err)
+	seq := ses.send(span(t, e, 0, 10))
+	eventually(t, "the write to wait", func() bool {
+		return r.number("select count(*) from pg_locks where relation = 'raw'::regclass and not granted") > 0
+	})
+	plain.acquire(s, "one", streamB)
+	r.fatal(locker.Close(t.Context()))
+	if got := ses.answer(seq, 1); got[0].Kind != sdk.Durable {
+		t.Errorf("%+v", got)
+	}
+}

@@ -33,7 +33,7 @@ func (s *Sink) call(ctx context.Context, l *line, f func(*opened) error) error {
 	if l.trouble == nil {
 		l.trouble = trouble.New("store", cfg.set.RefusalPatience)
 	}
-	for err = errLoanOver; errors.Is(err, errLoanOver); {
+	for err = errNotLent; errors.Is(err, errNotLent); {
 		if err = s.connect(ctx, cfg, l); err == nil {
 			err = l.use(ctx, func(o *opened) error {
 				defer cfg.dial.Watch(ctx, o.conn)()

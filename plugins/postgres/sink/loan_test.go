@@ -7,7 +7,7 @@ import (
 
 func TestNoConnectionIsLentAfterAFailedWrite(t *testing.T) {
 	n, failure := newLoan(nil), errors.New("the transaction is still open")
-	for _, c := range []struct{ write, borrow error }{{nil, nil}, {failure, errLoanOver}} {
+	for _, c := range []struct{ write, borrow error }{{nil, nil}, {failure, errNotLent}} {
 		if err := n.write(t.Context(), func() error { return c.write }); !errors.Is(err, c.write) {
 			t.Errorf("write: %v, want %v", err, c.write)
 		}
