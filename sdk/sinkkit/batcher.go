@@ -10,7 +10,7 @@ import (
 
 // Batcher is the sdk.Writer of a sink that commits transactions. It checks batches
 // and queues them for its workers. A stream keeps to one worker, so its spans are
-// written in order. Up to twice Limits.Bytes are in memory for each worker.
+// written in order. Up to twice Limits.Bytes, by Weight, are in memory for each worker.
 type Batcher struct {
 	*Shell
 	limits   Limits
@@ -49,7 +49,7 @@ func (w *Batcher) Write(ctx context.Context, b *sdk.Batch) error {
 	if err != nil {
 		return fmt.Errorf("write batch %d: %w", b.Seq, err)
 	}
-	size := b.Bytes()
+	size := Weight(b)
 	for i, share := range w.shareOut(ctx, parts) {
 		if len(share) == 0 {
 			continue

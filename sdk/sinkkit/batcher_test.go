@@ -3,6 +3,7 @@ package sinkkit
 import (
 	"context"
 	"errors"
+	"reflect"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -84,6 +85,24 @@ func TestWriteWaitsForRoomUntilTheSessionFails(t *testing.T) {
 		w.Fail(errors.New("again"))
 		h.want(t, "failed: disk full")
 	})
+}
+
+func TestSpansAndRefusalsTakeRoom(t *testing.T) {
+	var spans []sdk.Span
+	for p := range int32(60) {
+		spans = append(spans, sdk.Span{Stream: sdk.Stream{Partition: p}, Next: 1})
+	}
+	synctest.Test(t, func(t *testing.T) {
+		h, w := &host{}, NewBatcher(sdk.Session{}, testLimits)
+		w.Run(draining(func(jobs []*Job) error { h.note("%d", len(jobs)); return nil }))
+		must(t, w.Write(t.Context(), &sdk.Batch{Seq: 1, Spans: spans}))
+		must(t, w.Write(t.Context(), &sdk.Batch{Seq: 2, Spans: spans}))
+		must(t, w.Close(t.Context()))
+		h.want(t, "1, 1")
+	})
+	if got := Weight(&sdk.Batch{Typed: &sdk.Typed{Refused: make([]sdk.Refusal, 1000)}}); got < 1000*int64(reflect.TypeFor[sdk.Refusal]().Size()) {
+		t.Errorf("a thousand refusals weigh %d bytes", got)
+	}
 }
 
 func TestNextSessionWaitsForTheAbortedOne(t *testing.T) {

@@ -31,7 +31,7 @@ type span struct {
 }
 
 func newJob(w *writer, b *sdk.Batch, parts []*sinkkit.Part) *job {
-	j := &job{w: w, batch: b, weight: min(b.Bytes()+1, w.set.maxHeld()), spanOf: make([]*span, b.Frame.NumRecords()), unanswered: len(parts)}
+	j := &job{w: w, batch: b, weight: min(sinkkit.Weight(b), w.set.maxHeld()), spanOf: make([]*span, b.Frame.NumRecords()), unanswered: len(parts)}
 	for _, p := range parts {
 		s := &span{Part: p, outcome: p.Outcome(sdk.Durable, "")}
 		s.open.Store(1)
