@@ -16,6 +16,7 @@ import (
 type file struct {
 	body    body
 	batches []batch
+	spans   int // of batches, and one more for each
 	// held are the positions that this file adds to its streams.
 	held    map[sdk.Stream]*coverage.Set
 	claims  map[dirlog.Claim]bool
@@ -40,6 +41,7 @@ func newFile(b body) *file {
 // add notes a batch. missing has, for each span, the parts that are new.
 func (f *file) add(b *sdk.Batch, missing [][]coverage.Interval) {
 	f.batches = append(f.batches, batch{b.Seq, slices.Clone(b.Spans)})
+	f.spans += len(b.Spans) + 1
 	for i, s := range b.Spans {
 		f.claims[dirlog.Claim{Stream: s.Stream, Epoch: s.Epoch}] = true
 		for _, m := range missing[i] {
@@ -55,6 +57,13 @@ func (f *file) add(b *sdk.Batch, missing [][]coverage.Interval) {
 		f.cursors[c.Stream] = append(f.cursors[c.Stream], c)
 	}
 }
+
+// maxSpans bounds what is kept to answer a file's batches, about 500 bytes for each span.
+// With the default memory_budget, the host asks for the file sooner.
+const maxSpans = 100_000
+
+// crowded asks for the commit before any limit of the settings is reached.
+func (f *file) crowded() bool { return f.spans >= maxSpans || f.body.Crowded() }
 
 // subtract returns the parts of is that f does not add.
 func (f *file) subtract(s sdk.Stream, is []coverage.Interval) []coverage.Interval {

@@ -239,6 +239,21 @@ func TestLimitsSealFiles(t *testing.T) {
 	}
 }
 
+func TestManySpansSealAFile(t *testing.T) {
+	ses := openSession(t, newSink(t, disk.NewMem(), `,"max_file_age":"1h"`), sdk.GranularityBatch)
+	const partitions = 999
+	for at := range int64(maxSpans / (partitions + 1)) {
+		b := &sdk.Batch{}
+		for p := range int32(partitions) {
+			b.Spans = append(b.Spans, sdk.Span{Stream: sdk.Stream{Topic: "t", Partition: p}, From: at, Next: at + 1})
+		}
+		ses.write(b)
+	}
+	if got := ses.outcome(ses.seq); got != sdk.Durable {
+		t.Fatal(got)
+	}
+}
+
 func TestRecordGranularityAnswersEachBatch(t *testing.T) {
 	m := disk.NewMem()
 	ses := openSession(t, newSink(t, m, ""), sdk.GranularityRecord)

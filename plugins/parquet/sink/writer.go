@@ -100,7 +100,7 @@ func (w *writer) accept(ctx context.Context, b *sdk.Batch) error {
 		return w.judge(err)
 	}
 	faultpoint.Hit("write")
-	if rows, bytes := w.open.body.size(); w.timer.Add(b.Seq, rows, bytes) || w.open.body.Crowded() {
+	if rows, bytes := w.open.body.size(); w.timer.Add(b.Seq, rows, bytes) || w.open.crowded() {
 		w.detach()
 	}
 	return nil
