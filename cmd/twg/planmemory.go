@@ -24,6 +24,8 @@ type memoryPlan struct {
 	RecoveryBytes int64 `json:"recovery_bytes,omitempty"`
 	// ReadAheadBytes is what raw may have sent that recovery has not read.
 	ReadAheadBytes int64 `json:"read_ahead_bytes,omitempty"`
+	// SlackBytes is for buffers that are larger than their frames.
+	SlackBytes int64 `json:"slack_bytes,omitempty"`
 	// TypedBytes is for turning records into rows.
 	TypedBytes int64 `json:"typed_bytes,omitempty"`
 	// Processes are the plugins that run, ProcessBytes what the host has for
@@ -76,6 +78,10 @@ const programBytes = 36 << 20
 // buffers.
 const processBytes = 512 << 10
 
+// slackFree is how much of budget and buffers needs no slack beyond the constant and the
+// largest frame. A buffer is up to a quarter larger than its frame, which alone is charged.
+const slackFree = 256 << 20
+
 // frameOverhead is what a frame may have besides its records' bytes when it
 // carries one record of the largest size: header, offsets, padding.
 const frameOverhead = 64 << 10
@@ -120,7 +126,8 @@ func planMemory(p *checkedPipeline) memoryPlan {
 	}
 	m.Processes = len(pluginProcesses(p))
 	m.ProcessBytes = int64(m.Processes) * processBytes
-	m.HostBytes = m.BudgetBytes + m.FrameBytes + m.LanesBytes + m.RecoveryBytes + m.ReadAheadBytes + m.TypedBytes + m.ProcessBytes + m.ConstantBytes
+	m.SlackBytes = max(0, m.BudgetBytes+m.LanesBytes-slackFree) / 4
+	m.HostBytes = m.BudgetBytes + m.FrameBytes + m.LanesBytes + m.SlackBytes + m.RecoveryBytes + m.ReadAheadBytes + m.TypedBytes + m.ProcessBytes + m.ConstantBytes
 	m.addPlugins(p)
 	return m
 }
@@ -137,6 +144,9 @@ func (m memoryPlan) text() string {
 		parts = append(parts, bytesText(m.BudgetBytes)+" of records in flight", "one frame of at most "+bytesText(m.FrameBytes))
 	}
 	parts = append(parts, m.lanes...)
+	if m.SlackBytes > 0 {
+		parts = append(parts, bytesText(m.SlackBytes)+" for memory that frames do not fill")
+	}
 	if m.RecoveryBytes > 0 {
 		parts = append(parts, bytesText(m.RecoveryBytes)+" for recovery (for each sink its budget, or a frame that is larger, and the frame that is being read)",
 			bytesText(m.ReadAheadBytes)+" that the raw sink sends ahead of it")

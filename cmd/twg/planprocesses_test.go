@@ -71,3 +71,13 @@ func TestSmallRecordsAreNotExtreme(t *testing.T) {
 		t.Errorf("%d bytes, want only the plugin's own extreme", got)
 	}
 }
+
+func TestLargeBudgetsArePlannedWithSlack(t *testing.T) {
+	p := plannedPipeline(config.RoleIngest)
+	p.MemoryBudget = slackFree
+	before := planMemory(p)
+	p.MemoryBudget += 1024 * mib
+	if after := planMemory(p); after.HostBytes-before.HostBytes != 1280*mib {
+		t.Errorf("a GiB more of budget is planned as %d bytes", after.HostBytes-before.HostBytes)
+	}
+}
