@@ -70,10 +70,16 @@ func (sec *secondaries) drain(ctx context.Context) {
 // explainAfter is how long a stop may wait for a secondary without saying so.
 const explainAfter = 3 * time.Second
 
-func (sec *secondaries) explainWait(sink string) (over func() bool) {
-	return time.AfterFunc(explainAfter, func() {
-		sec.log.Info("the stop waits for a secondary's answers, or for raw to record them, until shutdown_timeout; recovery would repeat the rest", "sink", sink)
-	}).Stop
+func (sec *secondaries) explainWait(sink string) (over func()) {
+	done := make(chan struct{})
+	sec.wg.Go(func() {
+		select {
+		case <-done:
+		case <-time.After(explainAfter):
+			sec.log.Info("the stop waits for a secondary's answers, or for raw to record them, until shutdown_timeout; recovery would repeat the rest", "sink", sink)
+		}
+	})
+	return func() { close(done) }
 }
 
 func (sec *secondaries) status() []SecondaryStatus {
