@@ -43,14 +43,23 @@ func (h *HostTLS) DialBypass(ctx context.Context, to net.Addr) (net.Conn, error)
 	if err != nil {
 		return nil, err
 	}
-	config, under := h.config().Clone(), newCorkedConn(raw)
-	config.NextProtos, config.ClientSessionCache = []string{bypassProtocol}, h.resumable
-	conn := tls.Client(under, config)
+	under := newCorkedConn(raw)
+	conn := tls.Client(under, h.bypassConfig())
 	if err := conn.HandshakeContext(ctx); err != nil {
 		raw.Close()
 		return nil, err
 	}
 	return abruptConn{&corkingConn{conn, under}}, nil
+}
+
+// bypassConfig asks for TLS 1.2, which encrypts a payload where it lies. For 1.3,
+// crypto/tls copies it first. The ciphers are those that 1.3 has too.
+func (h *HostTLS) bypassConfig() *tls.Config {
+	config := h.config().Clone()
+	config.NextProtos, config.ClientSessionCache = []string{bypassProtocol}, h.resumable
+	config.MaxVersion = tls.VersionTLS12
+	config.CipherSuites = []uint16{tls.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, tls.TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256}
+	return config
 }
 
 // Credentials secure the plugin's end of the host's connections, and let s offer

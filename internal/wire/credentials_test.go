@@ -110,6 +110,30 @@ func TestLaterBypassesResumeTheFirstHandshake(t *testing.T) {
 	}
 }
 
+func TestABypassHasAStrongCipherOrIsNotMade(t *testing.T) {
+	for name, tt := range map[string]struct {
+		plugin func(*tls.Config)
+		made   bool
+	}{
+		"defaults": {func(*tls.Config) {}, true},
+		"ChaCha20": {func(c *tls.Config) { c.CipherSuites = []uint16{tls.TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256} }, true},
+		"CBC":      {func(c *tls.Config) { c.CipherSuites = []uint16{tls.TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA} }, false},
+		"TLS 1.1":  {func(c *tls.Config) { c.MinVersion, c.MaxVersion = tls.VersionTLS11, tls.VersionTLS11 }, false},
+	} {
+		config := selfTrusting(t)
+		plugin := config.Clone()
+		tt.plugin(plugin)
+		near, far := net.Pipe()
+		go func() { _ = tls.Server(far, plugin).Handshake(); far.Close() }()
+		conn := tls.Client(near, NewHostTLS(func() *tls.Config { return config }).bypassConfig())
+		err := conn.Handshake()
+		if version := conn.ConnectionState().Version; (err == nil) != tt.made || tt.made && version != tls.VersionTLS12 {
+			t.Errorf("%s: %s, %v", name, tls.VersionName(version), err)
+		}
+		near.Close()
+	}
+}
+
 // With TLS's own Close, the write would run into a timeout instead.
 func TestClosingABypassEndsAWriteThatIsStuck(t *testing.T) {
 	s := serveSecured(t, newStepSink(), true)
