@@ -7,30 +7,28 @@ import (
 	"github.com/twg-io/twg/sdk/coverage"
 )
 
-// RawExtents returns, in no order, a range of each stream that contains all that raw
-// holds or has pruned. Together with [State.Lacked] it serves an sdk.StreamLister.
+// RawExtents returns, in no order, the ranges that raw holds or has pruned. Together
+// with [State.Lacked] it serves an sdk.StreamLister.
 func (s *State) RawExtents() []sdk.Window {
 	out := make([]sdk.Window, 0, len(s.accounts))
 	for _, a := range s.accounts {
-		if i := a.onceHeld(); a.Lane == sdk.LaneRaw && !i.Empty() {
-			out = append(out, sdk.Window{Stream: a.Stream, From: i.From, Next: i.Next})
+		if a.Lane == sdk.LaneRaw {
+			out = a.appendOnceHeld(out)
 		}
 	}
 	return out
 }
 
-// onceHeld is the smallest range that contains all that is held or was pruned.
-func (a *Account) onceHeld() coverage.Interval {
-	hull := coverage.Interval{From: sdk.MaxPosition}
-	if held := a.Set.Held(); len(held) > 0 {
-		hull = coverage.Interval{From: held[0].From, Next: held[len(held)-1].Next}
+func (a *Account) appendOnceHeld(out []sdk.Window) []sdk.Window {
+	for _, i := range a.Set.Held() {
+		out = append(out, sdk.Window{Stream: a.Stream, From: i.From, Next: i.Next})
 	}
 	for _, v := range a.Set.Voids() {
 		if v.Reason == coverage.Pruned {
-			hull = coverage.Interval{From: min(hull.From, v.From), Next: max(hull.Next, v.Next)}
+			out = append(out, sdk.Window{Stream: a.Stream, From: v.From, Next: v.Next})
 		}
 	}
-	return hull
+	return out
 }
 
 // Lacked returns, sorted, the streams of the ranges that a lane does not hold whole.
@@ -41,5 +39,5 @@ func (s *State) Lacked(lane string, ranges []sdk.Window) (out []sdk.Stream) {
 		}
 	}
 	slices.SortFunc(out, compareStreams)
-	return out
+	return slices.Compact(out)
 }

@@ -7,8 +7,7 @@ import (
 	"github.com/twg-io/twg/sdk/coverage"
 )
 
-// compareLacking wants a stream listed if the lane lacks some of it, and left out if
-// the lane holds everything up to raw's end. In between, the store may choose.
+// compareLacking wants a stream listed exactly if the lane lacks some of it.
 func (p *pair) compareLacking(lane string) {
 	lister, ok := p.Store.(sdk.StreamLister)
 	if !ok {
@@ -22,10 +21,7 @@ func (p *pair) compareLacking(lane string) {
 	held, err := p.model.Coverage(ctx, lane, p.streams)
 	p.must(err)
 	for i, s := range p.streams {
-		lacks := Lacks(held[i].Set, raw[i].Set)
-		if complete := len(held[i].Set.Missing(coverage.Interval{Next: raw[i].Set.End()})) == 0; lacks || complete {
-			p.equal("whether lane "+lane+" lacks some of "+s.String(), slices.Contains(listed, s), lacks)
-		}
+		p.equal("whether lane "+lane+" lacks some of "+s.String(), slices.Contains(listed, s), Lacks(held[i].Set, raw[i].Set))
 	}
 }
 

@@ -118,7 +118,7 @@ func (l *Log) Streams(ctx context.Context) ([]sdk.Stream, error) {
 	return out, linklog.OpError("list streams of "+l.Path(), err)
 }
 
-// RawExtents returns a range of each stream that contains all that is held or was pruned.
+// RawExtents returns the ranges that are held or were pruned.
 func (l *Log) RawExtents(ctx context.Context) ([]sdk.Window, error) {
 	var out []sdk.Window
 	err := l.log.Current(ctx, func() error {
