@@ -47,7 +47,7 @@ func (p pipelineStatus) write(b *strings.Builder) {
 	}
 	if len(p.Streams[0].Lanes) > 0 {
 		b.WriteByte('\n')
-		p.Backlog.write(b, p.setAside())
+		p.Backlog.write(b, p.setAside(), p.rawLacks())
 	}
 }
 
@@ -57,6 +57,14 @@ func (p pipelineStatus) setAside() (n int64) {
 		for _, l := range s.Lanes {
 			n += l.SetAside
 		}
+	}
+	return n
+}
+
+// rawLacks are the positions in raw's own holes, which no secondary can be said to lack.
+func (p pipelineStatus) rawLacks() (n int64) {
+	for _, s := range p.Streams {
+		n += s.Raw.Missing
 	}
 	return n
 }
@@ -116,7 +124,7 @@ func (g backlog) writeSinks(b *strings.Builder) {
 	b.WriteByte('\n')
 }
 
-func (g backlog) write(b *strings.Builder, aside int64) {
+func (g backlog) write(b *strings.Builder, aside, rawLacks int64) {
 	if g.Windows > 0 || g.Lag > 0 || g.Lost > 0 {
 		g.writeSinks(b)
 	}
@@ -129,8 +137,11 @@ func (g backlog) write(b *strings.Builder, aside int64) {
 	if aside > 0 {
 		fmt.Fprintf(b, "Set aside: %s that a sink refused for good (twg recover --retry-rejected).\n", groupedCount(aside, "position"))
 	}
+	if rawLacks > 0 {
+		fmt.Fprintf(b, "Holes in raw: %s, to be read from the source by the host that has their streams.\n", groupedCount(rawLacks, "position"))
+	}
 	if g.Windows == 0 && g.Lag == 0 {
-		if g.Lost+g.Skipped+aside > 0 {
+		if g.Lost+g.Skipped+aside+rawLacks > 0 {
 			b.WriteString("Nothing else is missing.\n")
 			return
 		}
