@@ -81,6 +81,7 @@ func rebuilt(t *testing.T, plugins string) {
 		t.Errorf("exit code %d: %s", code, stderr)
 	}
 	expect(`Deleted 0 rows from sink "db"`, "raw", "prune", "--below", "100", "--unchecked")
+	expect("Files are deleted whole", "raw", "prune", "--below", "100", "--unchecked", "--dry-run")
 	if err := os.Remove("lake"); err != nil {
 		t.Fatal(err)
 	}

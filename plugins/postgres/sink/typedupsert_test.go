@@ -178,4 +178,5 @@ func TestTypedConnectionsTakeTurnsAfterADeadlock(t *testing.T) {
 		r.query("select pg_advisory_lock(99)")
 	}
 	r.want(amounts, "1|1 2|99")
+	waits.await(t, "a deadlock cost .* connections = 1")
 }
