@@ -2,6 +2,7 @@ package wire
 
 import (
 	"context"
+	"errors"
 	"net"
 	"strings"
 	"testing"
@@ -96,6 +97,31 @@ func TestStopsDeadlineEndsAWriteThatHangs(t *testing.T) {
 		}
 		if err := <-s.closed; err == nil {
 			t.Error("the sink was closed with a live context")
+		}
+	})
+}
+
+func TestNoBatchFollowsStop(t *testing.T) {
+	var s *stepSink
+	plug := func() sdk.Plugin {
+		s = newStepSink()
+		s.hold = make(chan struct{})
+		return s
+	}
+	inBubble(t, plug, func(t *testing.T, c *Client) {
+		ses, _, _ := sessionFor(1)
+		w, err := c.Sink(sdk.Capabilities{}).Open(t.Context(), ses)
+		if err != nil {
+			t.Fatal(err)
+		}
+		closed, wrote := make(chan error), make(chan error)
+		go func() { closed <- w.Close(t.Context()) }()
+		synctest.Wait()
+		go func() { wrote <- w.Write(t.Context(), numbered(t, 1, 10)) }()
+		synctest.Wait()
+		close(s.hold)
+		if closeErr, writeErr := <-closed, <-wrote; closeErr != nil || !errors.Is(writeErr, errClosed) {
+			t.Errorf("close: %v; write: %v", closeErr, writeErr)
 		}
 	})
 }

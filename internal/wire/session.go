@@ -121,7 +121,7 @@ func (s *session) close(ctx context.Context, stop func(deadlineMS int64) any) er
 		return context.Cause(ctx)
 	}
 	s.stopAsked.Store(true)
-	if err := s.out.send(stop(untilMS(ctx))); err != nil {
+	if err := s.out.sendStop(stop(untilMS(ctx))); err != nil {
 		<-s.ctx.Done() // the receiver learns why
 	}
 	select {
