@@ -5,6 +5,7 @@ package sink
 import (
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/twg-io/twg/sdk"
@@ -87,6 +88,25 @@ func TestStoreAndSessionShareTheOnlyConnection(t *testing.T) {
 	if got := plain.held(s, streamA); got != held(0, 300) || r.rows() != 300 {
 		t.Errorf("it holds %s and %d rows", got, r.rows())
 	}
+}
+
+func TestABusyStoreLetsASessionHaveTheOnlyConnection(t *testing.T) {
+	t.Parallel()
+	plain := newRig(t, shared).withOneConnection()
+	s := plain.sink()
+	e := plain.acquire(s, "one", streamA)[0]
+	var opened atomic.Bool
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	defer opened.Store(true)
+	for range 3 {
+		wg.Go(func() {
+			for !opened.Load() {
+				_, _ = s.Acquire(t.Context(), "one", []sdk.Stream{streamB}) // only to keep the line busy
+			}
+		})
+	}
+	plain.open(s).deliver(span(t, e, 0, 5))
 }
 
 func TestAFullServerIsExplained(t *testing.T) {

@@ -47,6 +47,7 @@ func (s *Sink) call(ctx context.Context, l *line, f func(*opened) error) error {
 // connect gives l a connection or a loan, unless it has one. Only raw's line makes
 // room and borrows: the gating path must not wait for what the other lanes do.
 func (s *Sink) connect(ctx context.Context, cfg *config, l *line) (err error) {
+	s.giveWay(ctx, l)
 	if l.conn != nil || l.loan != nil {
 		return nil
 	}
@@ -62,6 +63,18 @@ func (s *Sink) connect(ctx context.Context, cfg *config, l *line) (err error) {
 		return nil
 	}
 	return err
+}
+
+// giveWay lets a session that the server has refused connect first. Otherwise frequent
+// calls would take each connection that becomes free, while the session pauses.
+func (s *Sink) giveWay(ctx context.Context, l *line) {
+	if opening := s.refused.Load(); opening != nil && (*opening).Err() == nil {
+		l.hangUp()
+		select {
+		case <-(*opening).Done():
+		case <-ctx.Done():
+		}
+	}
 }
 
 func (l *line) use(ctx context.Context, f func(*opened) error) (err error) {

@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -26,6 +27,7 @@ type Sink struct {
 	spare      spare         // for reading rows back
 	stall      time.Duration // how long a replay's reader may take nothing
 	sessions   sinkkit.Sessions[*writer]
+	refused    atomic.Pointer[context.Context] // lasts while a full server holds up Open
 
 	mu  sync.Mutex
 	cfg *config
@@ -125,7 +127,10 @@ func (s *Sink) Open(ctx context.Context, ses sdk.Session) (sdk.Writer, error) {
 	if err != nil {
 		return nil, err
 	}
+	opening, opened := context.WithCancel(ctx)
+	defer opened()
 	cfg = cfg.whenFull(func() bool {
+		s.refused.Store(&opening)
 		s.hangUpIdle()
 		return false
 	})
