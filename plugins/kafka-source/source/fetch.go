@@ -13,10 +13,7 @@ import (
 )
 
 // chunk is what one Fetch response brought, on its way to the sender.
-type chunk struct {
-	parts []part
-	bytes int64 // of the budget
-}
+type chunk struct{ parts []part }
 
 // part is one run's piece of a chunk. next is the position behind it.
 type part struct {
@@ -36,19 +33,15 @@ func (r *reader) fetchFrom(ctx context.Context, broker int32) {
 		if runs == nil {
 			return
 		}
-		bytes := r.reserve(ctx)
-		if bytes == 0 {
+		credit, err := r.events.WaitCredit(ctx)
+		if err != nil || ctx.Err() != nil {
 			r.table.release(runs)
 			return
 		}
-		c, err := r.fetch(ctx, broker, runs, bytes)
-		if err != nil {
+		if c, err := r.fetch(ctx, broker, runs, r.requestBytes(credit)); err != nil {
 			r.fetchFailed(ctx, broker, runs, err)
-			c = chunk{}
-		}
-		r.budget.add(c.bytes - bytes)
-		if !r.handOver(ctx, c) {
-			r.budget.add(-c.bytes)
+		} else if len(c.parts) > 0 {
+			r.handOver(ctx, c)
 		}
 		r.expireRoutes(runs)
 		r.table.release(runs)
@@ -76,35 +69,13 @@ func (r *reader) nextRuns(ctx context.Context, broker int32) []*run {
 	}
 }
 
-// reserve waits for credit; zero: ctx has ended.
-func (r *reader) reserve(ctx context.Context) int64 {
-	for {
-		credit, err := r.events.WaitCredit(ctx)
-		if err != nil || ctx.Err() != nil {
-			return 0
-		}
-		n, changed := r.budget.reserve(credit, int64(r.set.FetchMaxBytes))
-		if n > 0 {
-			return n
-		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
-			return 0
-		}
-	}
-}
-
-// handOver gives the chunk to the sender.
-func (r *reader) handOver(ctx context.Context, c chunk) bool {
-	if len(c.parts) == 0 {
-		return c.bytes == 0
-	}
+// handOver gives the chunk to the sender, which takes them in the order of their arrival.
+func (r *reader) handOver(ctx context.Context, c chunk) {
+	r.queued.Add(1)
+	defer r.queued.Add(-1)
 	select {
 	case r.chunks <- c:
-		return true
 	case <-ctx.Done():
-		return false
 	}
 }
 

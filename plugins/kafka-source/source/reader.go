@@ -24,9 +24,9 @@ type reader struct {
 	client  *kgo.Client
 	cluster *cluster
 	table   *table
-	budget  *budget
 	commits turns
 	chunks  chan chunk
+	queued  atomic.Int64 // chunks that wait for the sender
 	waits   waits
 	// joined: the group has answered this member, if only with no partitions.
 	joined atomic.Bool
@@ -69,7 +69,7 @@ func open(set *Settings, log *slog.Logger, ev sdk.Events, listener waitListener)
 	ctx, cancel := context.WithCancel(context.Background())
 	r := &reader{
 		set: set, log: log, events: ev,
-		table: newTable(), budget: newBudget(set.prefetch()), commits: newTurns(),
+		table: newTable(), commits: newTurns(),
 		chunks:         make(chan chunk),
 		announceWanted: make(chan struct{}, 1),
 		metadataWanted: make(chan struct{}, 1),
@@ -114,7 +114,7 @@ func (r *reader) begin(ctx context.Context, listener waitListener) {
 
 func (r *reader) newSender() *sender {
 	return &sender{
-		table: r.table, events: r.events, limits: r.events.Limits(), budget: r.budget, maxRecord: maxRecord, settle: r.settle,
+		table: r.table, events: r.events, limits: r.events.Limits(), maxRecord: maxRecord, settle: r.settle,
 		expand: recordbatch.NewDecompressor(int(r.set.MaxBatchBytes)),
 	}
 }

@@ -40,7 +40,6 @@ func (r *reader) readResponse(ctx context.Context, resp *kmsg.FetchResponse, run
 			c.parts = append(c.parts, got)
 		}
 	}
-	c.bytes = int64(total)
 	r.table.served(c.parts)
 	return c
 }

@@ -143,6 +143,12 @@ func (t *table) running() []sdk.Start {
 	return list
 }
 
+func (t *table) countRuns() int {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return len(t.runs)
+}
+
 // anyRun reports whether f holds for a run that could be fetched.
 func (t *table) anyRun(f func(*run) bool) bool {
 	t.mu.Lock()

@@ -18,7 +18,6 @@ type sender struct {
 	table  *table
 	events sdk.Events
 	limits sdk.Limits
-	budget *budget
 	// maxRecord bounds a record, in bytes.
 	maxRecord int
 	settle    func(context.Context, *run)
@@ -75,7 +74,6 @@ func (s *sender) next(ctx context.Context, chunks <-chan chunk) (chunk, error) {
 }
 
 func (s *sender) chunk(ctx context.Context, c chunk) error {
-	defer s.budget.add(-c.bytes)
 	for i := range c.parts {
 		p := &c.parts[i]
 		if s.table.isOver(p.run) {

@@ -39,7 +39,7 @@ type Settings struct {
 	StartupTimeout   time.Duration `twg:"startup_timeout" default:"30s" validate:"min=100ms" doc:"how long to try to reach a broker after the start before giving up"`
 	RetryTimeout     time.Duration `twg:"retry_timeout" default:"5m" validate:"min=100ms" doc:"how long a possibly temporary refusal, such as a missing permission, is retried before the pipeline halts"`
 
-	FetchMaxBytes     sdk.ByteSize  `twg:"fetch_max_bytes" default:"4MiB" validate:"min=64KiB,max=256MiB" doc:"maximum compressed bytes per fetch request; less if the host has less credit"`
+	FetchMaxBytes     sdk.ByteSize  `twg:"fetch_max_bytes" default:"4MiB" validate:"min=64KiB,max=256MiB" doc:"maximum compressed bytes per fetch request; less if the host has less credit, or with more than seven brokers"`
 	PartitionMaxBytes sdk.ByteSize  `twg:"partition_max_bytes" default:"1MiB" validate:"min=16KiB,max=256MiB" doc:"maximum compressed bytes per partition in a request; a larger batch is fetched alone"`
 	FetchMaxWait      time.Duration `twg:"fetch_max_wait" default:"250ms" validate:"min=10ms,max=30s" doc:"how long a broker holds a request when it has nothing new"`
 	MaxBatchBytes     sdk.ByteSize  `twg:"max_batch_bytes" default:"256MiB" validate:"min=1MiB,max=1GiB" doc:"maximum uncompressed size of a producer batch; a larger one stops the pipeline"`
