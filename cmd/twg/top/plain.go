@@ -11,13 +11,16 @@ import (
 	"github.com/twg-io/twg/host/admin/view"
 )
 
-// Plain writes a line for each pipeline, at once and then every so often, until
-// ctx ends; with every = 0 once. An error ends it only at the first look: later
+// Plain writes a line for each pipeline, as soon as rates are known and then every so often,
+// until ctx ends; with every = 0 once. An error ends it only at the first look: later
 // it is a line.
 func Plain(ctx context.Context, w io.Writer, c *Client, every time.Duration) error {
 	seen := map[string]*history{}
 	for first := true; ; first = false {
 		l, err := c.Look(ctx)
+		for n := 0; first && err == nil && n < rateLooks && lacksRates(&l, seen) && pause(ctx, rateLookEvery); n++ {
+			l, err = c.Look(ctx)
+		}
 		switch {
 		case ctx.Err() != nil:
 			return nil
@@ -36,6 +39,30 @@ func Plain(ctx context.Context, w io.Writer, c *Client, every time.Duration) err
 	}
 }
 
+// A rate takes two of the host's snapshots, which are a second apart.
+const (
+	rateLooks     = 15
+	rateLookEvery = 100 * time.Millisecond
+)
+
+// lacksRates notes l, and reports whether a pipeline that reports has done so only once.
+func lacksRates(l *Look, seen map[string]*history) (lacks bool) {
+	for i := range l.Host.Pipelines {
+		p := &l.Host.Pipelines[i]
+		lacks = len(note(l, p, seen).recordRates) == 0 && !p.Answered.IsZero() || lacks
+	}
+	return lacks
+}
+
+// note adds p to its history.
+func note(l *Look, p *view.Pipeline, seen map[string]*history) *history {
+	if seen[p.Name] == nil {
+		seen[p.Name] = &history{}
+	}
+	seen[p.Name].see(l.Host.Started, p)
+	return seen[p.Name]
+}
+
 func pause(ctx context.Context, d time.Duration) bool {
 	t := time.NewTimer(d)
 	defer t.Stop()
@@ -52,13 +79,7 @@ func lines(l *Look, seen map[string]*history) []string {
 	var out []string
 	for i := range l.Host.Pipelines {
 		p := &l.Host.Pipelines[i]
-		h := seen[p.Name]
-		if h == nil {
-			h = &history{}
-			seen[p.Name] = h
-		}
-		h.see(l.Host.Started, p)
-		out = append(out, clean(line(p, l, h)))
+		out = append(out, clean(line(p, l, note(l, p, seen))))
 	}
 	if out == nil {
 		return []string{"the plugins are being started"}

@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"flag"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"reflect"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -285,6 +287,22 @@ func TestPlainGoesOn(t *testing.T) {
 	got := strings.Split(strings.TrimSpace(out.String()), "\n")
 	if len(got) != 5 || !strings.HasPrefix(got[0], "p: ready") || !strings.Contains(got[1], "500") || !strings.HasPrefix(got[4], "p: ready") {
 		t.Errorf("%q", got)
+	}
+}
+
+func TestASingleLineHasARate(t *testing.T) {
+	var asked atomic.Int64
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/status" {
+			asked.Add(1)
+		}
+		snapshot := asked.Load() / 3
+		fmt.Fprintf(w, `{"pipelines": [{"name": "p", "role": "both", "answered": "2026-01-01T00:00:0%dZ", "records": %d}]}`, snapshot, 1000+500*snapshot)
+	}))
+	defer s.Close()
+	var out strings.Builder
+	if err := Plain(t.Context(), &out, NewClient(s.Listener.Addr().String(), ""), 0); err != nil || !strings.Contains(out.String(), ", 500 records/s") {
+		t.Errorf("%s%v", &out, err)
 	}
 }
 
