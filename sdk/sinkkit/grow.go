@@ -9,16 +9,17 @@ import (
 
 // growth holds the places of workers that have not been hired yet.
 type growth struct {
+	family func(topic string) string
 	hire   func(context.Context) Worker
 	places []chan Worker
 }
 
-// RunUpTo is Run for a sink whose workers are costly. It begins with first. Write
-// calls hire for each new partition number, until there are most workers or hire
-// returns nil. Streams with the same number, such as a file and its successor, share
-// a worker and so keep their order.
-func (w *Batcher) RunUpTo(most int, first Worker, hire func(context.Context) Worker) {
-	w.growth = &growth{hire: hire}
+// RunUpTo is Run for a sink whose workers are costly. It begins with first. Streams with
+// the same partition number whose topics have the same family share a worker, and so keep
+// their order, as a file and its successor must. Write calls hire for each new such group,
+// until there are most workers or hire returns nil.
+func (w *Batcher) RunUpTo(most int, family func(topic string) string, first Worker, hire func(context.Context) Worker) {
+	w.growth = &growth{family: family, hire: hire}
 	workers := []Worker{first}
 	for range most - 1 {
 		place := make(chan Worker)
@@ -48,7 +49,7 @@ var turnSeed = maphash.MakeSeed()
 // workerFor gives new streams to the workers in turn, and after maxTurns by their hash.
 func (w *Batcher) workerFor(ctx context.Context, s sdk.Stream) int {
 	if w.growth != nil {
-		s = sdk.Stream{Partition: s.Partition}
+		s = sdk.Stream{Topic: w.growth.family(s.Topic), Partition: s.Partition}
 	}
 	if i, known := w.workerOf[s]; known {
 		return i

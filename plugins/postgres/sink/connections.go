@@ -25,6 +25,15 @@ func (s Settings) mostConnections() int {
 	return cmp.Or(s.Connections, min(cores, mostByDefault))
 }
 
+// family is the same for topics whose rows may replace each other. Only those need one
+// connection to keep their order of arrival.
+func (c *config) family(topic string) string {
+	if c.typed != nil && c.typed.Upsert {
+		return c.typed.Family(topic)
+	}
+	return topic
+}
+
 // openExtra makes one attempt at a connection that the sink can do without.
 func (c *config) openExtra(ctx context.Context) *opened {
 	ctx, cancel := context.WithTimeout(ctx, c.set.ConnectTimeout)

@@ -21,7 +21,7 @@ func TestConnectionsFollowPartitionsCoresAndRoom(t *testing.T) {
 		"one for each partition": {8, []int32{0, 1, 2}, "", "", 3},
 		"one for each core":      {2, []int32{0, 1, 2}, "", "", 2},
 		"four at most":           {8, []int32{0, 1, 2, 3, 4, 5}, "", "", 4},
-		"files share one":        {8, []int32{0, 0, 0}, "", "", 1},
+		"one for each topic":     {8, []int32{0, 0, 0}, "", "", 3},
 		"as configured":          {8, []int32{0, 1, 2}, "", `,"connections":1`, 1},
 		"the second is refused":  {8, []int32{0, 1, 2}, "alter role ROLE connection limit 2", "", 1},
 		"only one is allowed":    {8, []int32{0, 1, 2}, "alter role ROLE connection limit 1", "", 1},
@@ -51,6 +51,33 @@ func TestConnectionsFollowPartitionsCoresAndRoom(t *testing.T) {
 			}
 			r.fatal(ses.Close(t.Context()))
 		})
+	}
+}
+
+func TestStreamsWhoseRowsMayReplaceEachOtherShareAConnection(t *testing.T) {
+	defer func(before int) { cores = before }(cores)
+	cores = 4
+	streams := []sdk.Stream{{Topic: "a"}, {Topic: "a", Incarnation: "next"}, {Topic: "b"}}
+	for name, c := range map[string]struct {
+		mode, table string
+		ofB         int // its contract
+		want        int
+	}{
+		"appended":             {"append", "{contract}", 0, 2},
+		"one table":            {"upsert", "{contract}", 0, 1},
+		"a table per contract": {"upsert", "{contract}", 1, 2},
+		"a table per topic":    {"upsert", "{topic}", 0, 2},
+	} {
+		r := &typedRig{rig: newRig(t, shared), mode: c.mode, table: c.table, contracts: []sdk.Contract{orders(), orders()}[:c.ofB+1]}
+		r.role, r.contracts[c.ofB].Name, r.contracts[0].Topics = sdk.RoleGating, "other", []string{"a"}
+		r.contracts[c.ofB].Topics = append(r.contracts[c.ofB].Topics, "b")
+		h := r.start(streams...)
+		for i, contract := range []int{0, 0, c.ofB} {
+			h.on(streams[i]).write(0, put(i, 1).of(contract))
+		}
+		if got := r.number("select count(distinct pid) from _twg.backends"); got != int64(c.want) {
+			t.Errorf("%s: %d connections wrote, want %d", name, got, c.want)
+		}
 	}
 }
 

@@ -25,7 +25,7 @@ func newWriter(ctx context.Context, cfg *config, ses sdk.Session) (*writer, erro
 	case err != nil:
 		return nil, err
 	case cfg.set.Connections == 0 && ses.Role == sdk.RoleGating: // the others must not compete with it
-		w.RunUpTo(len(cfg.troubles.write), workers[0], w.hire(cfg))
+		w.RunUpTo(len(cfg.troubles.write), cfg.family, workers[0], w.hire(cfg))
 	default:
 		w.Run(workers...)
 	}

@@ -36,6 +36,17 @@ func (c Config) route(topic, contract string) route {
 	return route{topic, contract}
 }
 
+// Family is the same for topics that share a table, and empty where that is not known.
+func (c Config) Family(topic string) string {
+	if c.Pattern.byTopic() {
+		return topic
+	}
+	if i := slices.IndexFunc(c.Contracts, func(k sdk.Contract) bool { return slices.Contains(k.Topics, topic) }); i >= 0 {
+		return c.Contracts[i].Name
+	}
+	return ""
+}
+
 // routes are those that are known before a record has come.
 func (c Config) routes() (out []route) {
 	for _, k := range c.Contracts {
