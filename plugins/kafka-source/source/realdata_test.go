@@ -271,3 +271,10 @@ func TestRealBacklogsShrinkEvenly(t *testing.T) {
 	t.Parallel()
 	backlogs["two topics"].check(t, realBroker(t))
 }
+
+func TestRealQuietBrokersHoldUpNoOther(t *testing.T) {
+	t.Parallel()
+	_, b := ownBrokers(t, 2)
+	b.create(2, "t", nil) // Kafka gives each broker one
+	b.readsEachInTurn(2)
+}

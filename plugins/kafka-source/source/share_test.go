@@ -22,8 +22,6 @@ func TestShare(t *testing.T) {
 	}
 }
 
-// Each broker in turn gets the only new record, while the others hold their requests
-// for longer than the test waits.
 func TestQuietBrokersHoldUpNoOther(t *testing.T) {
 	t.Parallel()
 	const brokers = 6
@@ -34,12 +32,18 @@ func TestQuietBrokersHoldUpNoOther(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	b.readsEachInTurn(brokers)
+}
+
+// readsEachInTurn gives each partition of topic t the only new record, while the other
+// brokers hold their requests for longer than the test waits.
+func (b *broker) readsEachInTurn(parts int32) {
 	set := b.settings("g", "t")
-	set.FetchMaxWait = 5 * time.Minute
-	h := newHost(t)
+	set.FetchMaxWait, set.SessionTimeout = 5*time.Minute, 10*time.Second
+	h := newHost(b.t)
 	h.credit = int64(set.FetchMaxBytes) // as during a host's warm-up
 	h.open(set)
-	for p := range int32(brokers) {
+	for p := range parts {
 		b.fill("t", p, 0, 1)
 		h.untilAt("t", p, 1)
 	}
