@@ -78,9 +78,9 @@ const programBytes = 36 << 20
 // buffers.
 const processBytes = 512 << 10
 
-// slackFree is how much of budget and buffers needs no slack beyond the constant and the
-// largest frame. A buffer is up to a quarter larger than its frame, which alone is charged.
-const slackFree = 256 << 20
+// slackFree is how much of budget and buffers has its slack in the constant. A buffer is
+// up to a quarter larger than its frame, which alone is charged.
+const slackFree = 128 << 20
 
 // frameOverhead is what a frame may have besides its records' bytes when it
 // carries one record of the largest size: header, offsets, padding.
