@@ -14,7 +14,7 @@ import (
 // What a sink's side grants at first, and so the most that waits for Write.
 const (
 	sinkCreditBytes   = sdk.SinkCredit
-	sinkCreditBatches = 64
+	sinkCreditBatches = 16
 )
 
 var errAborted = errors.New("the host ended the stream without Stop")
