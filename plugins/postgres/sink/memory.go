@@ -6,6 +6,9 @@ const (
 	// connectionBytes are a connection's: its buffers, the rows of a COPY that
 	// are being encoded, what is known of its streams.
 	connectionBytes = 1 << 20
+	// spanBytes are for the spans of the batches that wait for Write, where thousands
+	// of partitions trickle.
+	spanBytes = 10 << 20
 	// largeFrames are those of one record that is larger than a frame: as it
 	// arrives, as it waits, and as a row that is encoded, in a buffer that grows
 	// by copying; for each connection one more that waits and one that is
@@ -24,7 +27,7 @@ func (s Settings) memory() sdk.Memory {
 	connections := int64(s.mostConnections())
 	frames := sdk.SinkCredit + int64(sdk.DefaultLimits.FrameBytes) + 2*connections*int64(s.MaxTxBytes)
 	return sdk.Memory{
-		Usual:  sdk.Garbage * (frames*5/4 + connections*connectionBytes),
+		Usual:  sdk.Garbage * (frames*5/4 + spanBytes + connections*connectionBytes),
 		Frames: sdk.Garbage * (largeFrames + largeFramesConnection*s.mostConnections()),
 		Replay: sdk.Garbage * replayBytes,
 	}
