@@ -60,20 +60,17 @@ func TestStreamsWhoseRowsMayReplaceEachOtherShareAConnection(t *testing.T) {
 	streams := []sdk.Stream{{Topic: "a"}, {Topic: "a", Incarnation: "next"}, {Topic: "b"}}
 	for name, c := range map[string]struct {
 		mode, table string
-		ofB         int // its contract
 		want        int
 	}{
-		"appended":             {"append", "{contract}", 0, 2},
-		"one table":            {"upsert", "{contract}", 0, 1},
-		"a table per contract": {"upsert", "{contract}", 1, 2},
-		"a table per topic":    {"upsert", "{topic}", 0, 2},
+		"appended":          {"append", "{contract}", 2},
+		"one table":         {"upsert", "{contract}", 1},
+		"a table per topic": {"upsert", "{topic}", 2},
 	} {
-		r := &typedRig{rig: newRig(t, shared), mode: c.mode, table: c.table, contracts: []sdk.Contract{orders(), orders()}[:c.ofB+1]}
-		r.role, r.contracts[c.ofB].Name, r.contracts[0].Topics = sdk.RoleGating, "other", []string{"a"}
-		r.contracts[c.ofB].Topics = append(r.contracts[c.ofB].Topics, "b")
+		r := &typedRig{rig: newRig(t, shared), mode: c.mode, table: c.table, contracts: []sdk.Contract{orders()}}
+		r.role, r.contracts[0].Topics = sdk.RoleGating, []string{"a"} // b has the contract by default
 		h := r.start(streams...)
-		for i, contract := range []int{0, 0, c.ofB} {
-			h.on(streams[i]).write(0, put(i, 1).of(contract))
+		for i, s := range streams {
+			h.on(s).write(0, put(i, 1))
 		}
 		if got := r.number("select count(distinct pid) from _twg.backends"); got != int64(c.want) {
 			t.Errorf("%s: %d connections wrote, want %d", name, got, c.want)

@@ -36,13 +36,11 @@ func (c Config) route(topic, contract string) route {
 	return route{topic, contract}
 }
 
-// Family is the same for topics that share a table, and empty where that is not known.
+// Family is the same for topics that may share a table. Their contracts do not tell:
+// a topic can have several, and any topic may come to use one.
 func (c Config) Family(topic string) string {
 	if c.Pattern.byTopic() {
 		return topic
-	}
-	if i := slices.IndexFunc(c.Contracts, func(k sdk.Contract) bool { return slices.Contains(k.Topics, topic) }); i >= 0 {
-		return c.Contracts[i].Name
 	}
 	return ""
 }
