@@ -13,7 +13,12 @@ import (
 )
 
 // chunk is what one Fetch response brought, on its way to the sender.
-type chunk struct{ parts []part }
+type chunk struct {
+	parts []part
+	bytes int64
+	// throttled is when the broker's quota allows the next request, if it has said so.
+	throttled time.Time
+}
 
 // part is one run's piece of a chunk. next is the position behind it.
 type part struct {
@@ -28,24 +33,58 @@ type part struct {
 // fetchFrom fetches from one broker what it leads, as long as ctx lives. One
 // fetch is under way while the last one is being sent.
 func (r *reader) fetchFrom(ctx context.Context, broker int32) {
-	for ctx.Err() == nil {
+	for large := int64(r.set.FetchMaxBytes); ctx.Err() == nil; { // the first response may be anything
 		runs := r.nextRuns(ctx, broker)
 		if runs == nil {
 			return
 		}
-		credit, err := r.events.WaitCredit(ctx)
-		if err != nil || ctx.Err() != nil {
-			r.table.release(runs)
-			return
-		}
-		if c, err := r.fetch(ctx, broker, runs, r.requestBytes(credit)); err != nil {
-			r.fetchFailed(ctx, broker, runs, err)
-		} else if len(c.parts) > 0 {
-			r.handOver(ctx, c)
-		}
+		var throttled time.Time
+		large, throttled = r.fetchOnce(ctx, broker, runs, large)
 		r.expireRoutes(runs)
 		r.table.release(runs)
+		r.awaitQuota(ctx, broker, throttled)
 	}
+}
+
+// fetchOnce fetches and hands over. A broker sends its first batch whole, whatever was
+// asked for. large is the size of such a response, or 0: requests that expect another
+// take turns, and are answered at once so that a quiet broker cannot keep its turn.
+func (r *reader) fetchOnce(ctx context.Context, broker int32, runs []*run, large int64) (nextLarge int64, throttled time.Time) {
+	wait := r.set.FetchMaxWait
+	if large > 0 {
+		if r.large.Acquire(ctx, large) != nil {
+			return 0, throttled
+		}
+		defer r.large.Release(large)
+		wait = 0
+	}
+	credit, err := r.events.WaitCredit(ctx)
+	if err != nil || ctx.Err() != nil {
+		return 0, throttled
+	}
+	asked := r.requestBytes(credit)
+	c, err := r.fetch(ctx, broker, runs, asked, wait)
+	if err != nil {
+		r.fetchFailed(ctx, broker, runs, err)
+	} else if len(c.parts) > 0 {
+		r.handOver(ctx, c)
+	}
+	if c.bytes > asked {
+		nextLarge = min(c.bytes, r.set.prefetch())
+	}
+	return nextLarge, c.throttled
+}
+
+// awaitQuota sits out a throttle. The client would do that too, but in front of all other
+// requests to the broker, such as heartbeats and commits.
+func (r *reader) awaitQuota(ctx context.Context, broker int32, until time.Time) {
+	if !until.After(time.Now()) {
+		return
+	}
+	s := subject{waitQuota, partition{num: broker}}
+	defer r.waits.end(s)
+	r.waits.note(s, wait{until: until, reason: fmt.Sprintf("broker %d throttles this client; raise its quota (consumer_byte_rate)", broker)})
+	pause(ctx, time.Until(until))
 }
 
 // nextRuns waits for runs that the broker leads; nil: ctx has ended.
@@ -80,8 +119,9 @@ func (r *reader) handOver(ctx context.Context, c chunk) {
 }
 
 // fetch makes one request.
-func (r *reader) fetch(ctx context.Context, broker int32, runs []*run, bytes int64) (chunk, error) {
+func (r *reader) fetch(ctx context.Context, broker int32, runs []*run, bytes int64, wait time.Duration) (chunk, error) {
 	req := r.fetchRequest(runs, bytes)
+	req.MaxWaitMillis = int32(wait.Milliseconds())
 	resp, err := r.client.Broker(int(broker)).Request(ctx, versioned(req))
 	if err != nil {
 		return chunk{}, err
@@ -96,7 +136,6 @@ func (r *reader) fetch(ctx context.Context, broker int32, runs []*run, bytes int
 
 func (r *reader) fetchRequest(runs []*run, bytes int64) *kmsg.FetchRequest {
 	req := kmsg.NewPtrFetchRequest()
-	req.MaxWaitMillis = int32(r.set.FetchMaxWait.Milliseconds())
 	req.Rack = r.rackFor(runs)
 	req.MinBytes = 1
 	req.MaxBytes = int32(bytes)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/twg-io/twg/plugins/kafka-source/recordbatch"
 	"github.com/twg-io/twg/sdk"
@@ -26,7 +27,8 @@ type reader struct {
 	table   *table
 	commits turns
 	chunks  chan chunk
-	queued  atomic.Int64 // chunks that wait for the sender
+	queued  atomic.Int64        // chunks that wait for the sender
+	large   *semaphore.Weighted // see fetchOnce
 	waits   waits
 	// joined: the group has answered this member, if only with no partitions.
 	joined atomic.Bool
@@ -69,7 +71,7 @@ func open(set *Settings, log *slog.Logger, ev sdk.Events, listener waitListener)
 	ctx, cancel := context.WithCancel(context.Background())
 	r := &reader{
 		set: set, log: log, events: ev,
-		table: newTable(), commits: newTurns(),
+		table: newTable(), large: semaphore.NewWeighted(set.prefetch()), commits: newTurns(),
 		chunks:         make(chan chunk),
 		announceWanted: make(chan struct{}, 1),
 		metadataWanted: make(chan struct{}, 1),

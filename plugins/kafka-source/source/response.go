@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -13,7 +14,7 @@ import (
 
 // readResponse sorts a Fetch response by runs and notes where each goes on.
 func (r *reader) readResponse(ctx context.Context, resp *kmsg.FetchResponse, runs []*run) chunk {
-	var c chunk
+	c := chunk{throttled: time.Now().Add(time.Duration(resp.ThrottleMillis) * time.Millisecond)}
 	total := 0
 	byTopic := make(map[partition]*kmsg.FetchResponseTopicPartition)
 	for i := range resp.Topics {
@@ -40,6 +41,7 @@ func (r *reader) readResponse(ctx context.Context, resp *kmsg.FetchResponse, run
 			c.parts = append(c.parts, got)
 		}
 	}
+	c.bytes = int64(total)
 	r.table.served(c.parts)
 	return c
 }

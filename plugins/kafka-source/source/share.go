@@ -3,8 +3,8 @@ package source
 // minFetch is the least that is worth a request.
 const minFetch = 64 << 10
 
-// requestBytes is what the next request may ask for. No broker ever waits for another's
-// share, since a quiet or slow one would keep it for as long as it likes.
+// requestBytes is what the next request may ask for. Shares are not reserved, since a
+// quiet or slow broker would keep its own for as long as it likes.
 func (r *reader) requestBytes(credit int64) int64 {
 	brokers := min(len(r.cluster.brokerIDs()), r.table.countRuns())
 	return r.set.share(credit, int64(brokers), r.queued.Load())

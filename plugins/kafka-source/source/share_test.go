@@ -1,10 +1,17 @@
 package source
 
 import (
+	"crypto/rand"
+	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/twg-io/twg/sdk"
 )
 
 func TestShare(t *testing.T) {
@@ -33,6 +40,62 @@ func TestQuietBrokersHoldUpNoOther(t *testing.T) {
 		}
 	}
 	b.readsEachInTurn(brokers)
+}
+
+func TestOnlyAFewBrokersSendLargeBatchesAtOnce(t *testing.T) {
+	t.Parallel()
+	const brokers = 3 * prefetchRequests
+	b := newBroker(t, kfake.NumBrokers(brokers))
+	b.create(brokers, "t", nil)
+	value := make([]byte, 2*minFetch)
+	_, _ = rand.Read(value)
+	for p := range int32(brokers) {
+		if err := b.MoveTopicPartition("t", p, p); err != nil {
+			t.Fatal(err)
+		}
+		b.produce(&kgo.Record{Topic: "t", Partition: p, Value: value}, &kgo.Record{Topic: "t", Partition: p, Value: value})
+	}
+	set := b.settings("g", "t")
+	set.FetchMaxBytes = minFetch
+	var fetches atomic.Int64
+	answer := make(chan struct{})
+	b.ControlKey(int16(kmsg.Fetch), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		if req := r.(*kmsg.FetchRequest); req.Topics[0].Partitions[0].FetchOffset < 2 && req.MaxWaitMillis > 0 {
+			t.Error("a request for a large batch took no turn, or may keep it")
+		}
+		fetches.Add(1)
+		b.SleepControl(func() { <-answer })
+		return nil, nil, false
+	})
+	h := newHost(t).open(set)
+	h.until("every stream", func() bool { return len(h.runs) == brokers })
+	b.poll("first requests", func() bool { return fetches.Load() >= prefetchRequests })
+	if n := fetches.Load(); n != prefetchRequests {
+		t.Errorf("%d brokers were asked at once", n)
+	}
+	close(answer)
+	h.untilRows(2 * brokers)
+}
+
+func TestAThrottleIsExplainedAndHoldsUpNoCommit(t *testing.T) {
+	t.Parallel()
+	b := newBroker(t)
+	b.create(1, "t", nil)
+	b.fill("t", 0, 0, 10)
+	h, s := manual(t, b, b.settings("g", "t"))
+	b.ControlKey(int16(kmsg.Fetch), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		resp := r.ResponseKind().(*kmsg.FetchResponse)
+		resp.ThrottleMillis = int32(time.Hour.Milliseconds())
+		return resp, nil, true
+	})
+	run := newRun()
+	if err := h.startAt(s, run, 0); err != nil {
+		t.Fatal(err)
+	}
+	h.until("the reason", func() bool { return strings.Contains(h.waits[waitQuota].Reason, "consumer_byte_rate") })
+	if errs := h.reader.Commit(t.Context(), []sdk.Mark{{Stream: s, Run: run, Next: 5}}); errs != nil {
+		t.Error(errs)
+	}
 }
 
 // readsEachInTurn gives each partition of topic t the only new record, while the other

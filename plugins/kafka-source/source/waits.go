@@ -25,6 +25,9 @@ const (
 	waitTransaction = "transaction"
 )
 
+// waitQuota is a broker's.
+const waitQuota = "quota"
+
 // wait is why a subject does not move.
 type wait struct {
 	// cause tells one wait of a subject from the next. It must be comparable.
