@@ -91,7 +91,7 @@ groups:
           severity: ticket
         annotations:
           summary: "The sink of pipeline {{ $labels.pipeline }} is the bottleneck"
-          description: The budget is full while memory is not. More memory would not help; a faster sink would.
+          description: Records keep waiting for the sink. More memory would not help; a faster sink would.
 
       - alert: TwgSecondarySheds
         expr: rate(twg_lane_shed_rows_total[10m]) > 0

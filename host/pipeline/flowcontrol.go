@@ -71,7 +71,7 @@ type Flow struct {
 	// Stuck is how sure the detector is of a stall, and Stalled how long it has lasted.
 	Stuck   flow.Level
 	Stalled time.Duration
-	// SinkIsBottleneck is set when the budget is used up although memory is not short.
+	// SinkIsBottleneck is set when records keep waiting for the sink although memory is not short.
 	SinkIsBottleneck bool
 }
 

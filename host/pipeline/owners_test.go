@@ -27,11 +27,11 @@ func TestPausedGrantsNothing(t *testing.T) {
 	close(opened)
 	src := &source{opened: opened, reader: g}
 	h.pressure.Observe(time.Now(), flow.Reading{Memory: .95, Held: .1})
-	if h.grantCredit(src); g.n != 0 {
+	if h.grantCredit(src, false); g.n != 0 {
 		t.Errorf("%d granted while paused", g.n)
 	}
 	h.pressure.Observe(time.Now(), flow.Reading{Memory: .5, Held: .1})
-	if h.grantCredit(src); g.n == 0 {
+	if h.grantCredit(src, false); g.n == 0 {
 		t.Error("nothing granted afterwards")
 	}
 }

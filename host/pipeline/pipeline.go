@@ -127,7 +127,7 @@ func (p *Pipeline) advance() {
 	p.assigned.finishRevokes()
 	p.assigned.resumeAfterGaps()
 	p.checkHealth()
-	p.health.grantCredit(p.in.current())
+	p.health.grantCredit(p.in.current(), p.out.hasBacklog())
 	p.secondaries.throttle.update(p.assigned.progress, p.health.strained)
 	p.stopIfCaughtUp()
 }

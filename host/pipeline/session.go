@@ -70,8 +70,20 @@ func (s *session) isBelow(charge int64) bool {
 	if s.queued < charge {
 		return true
 	}
-	s.below = max(charge, 0)
+	s.below = max(s.below, charge)
 	return charge > 0 && time.Since(s.tookAt) > blockedAfter
+}
+
+// worksOff reports whether at least charge is queued and the writer has taken a batch
+// within patience. If so, the loop is woken once less is queued.
+func (s *session) worksOff(charge int64, patience time.Duration) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.queued < charge || time.Since(s.tookAt) > patience {
+		return false
+	}
+	s.below = max(s.below, charge)
+	return true
 }
 
 // taken is the newest seq that the writer has taken.

@@ -114,7 +114,7 @@ var flowRows = labelled([]string{"pipeline"}, []of[*view.Flow]{
 	row("twg_budget_used_bytes", gauge, "Budget in use.", func(f *view.Flow) float64 { return float64(f.Used) }),
 	row("twg_budget_saturation", gauge, "Share of the effective budget in use, from 0 to 1.", func(f *view.Flow) float64 { return f.Saturation }),
 	known("twg_budget_warm_up", gauge, "1 while the warm-up limits the budget; absent without flow control.", func(f *view.Flow) (float64, bool) { return bit(f.WarmUp), f.Machine() }),
-	known("twg_sink_bottleneck", gauge, "1 while the sink is the bottleneck: the budget stays full although memory use is low; absent without flow control.", func(f *view.Flow) (float64, bool) { return bit(f.SinkBottleneck), f.Machine() }),
+	known("twg_sink_bottleneck", gauge, "1 while the sink is the bottleneck: records keep waiting for it although memory use is low; absent without flow control.", func(f *view.Flow) (float64, bool) { return bit(f.SinkBottleneck), f.Machine() }),
 	known("twg_budget_limit_bytes", gauge, "The effective budget, which is lower during warm-up and under pressure; absent without flow control.", func(f *view.Flow) (float64, bool) { return float64(f.LimitBytes), f.Machine() }),
 	known("twg_expansion_ratio", gauge, "Expected bytes of budget per byte of credit granted to the source; absent while unknown.", func(f *view.Flow) (float64, bool) { return f.Expansion, f.Expansion > 0 }),
 	known("twg_memory_ignored", gauge, "1 while high memory use is ignored because little data is in flight; absent without flow control.", func(f *view.Flow) (float64, bool) { return bit(f.MemoryIgnored), f.Machine() }),

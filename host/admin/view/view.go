@@ -229,7 +229,7 @@ type Flow struct {
 	Stuck        string `json:"stuck,omitempty"`
 	// StuckSince is when Stuck was last none.
 	StuckSince time.Time `json:"stuck_since,omitzero"`
-	// SinkBottleneck: the budget stays full while memory is low.
+	// SinkBottleneck: records keep waiting for the sink while memory is low.
 	SinkBottleneck bool `json:"sink_bottleneck"`
 }
 
