@@ -4,8 +4,10 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"log/slog"
 	"net"
 	"os/exec"
+	"sync"
 
 	"github.com/hashicorp/go-hclog"
 	goplugin "github.com/hashicorp/go-plugin"
@@ -51,8 +53,21 @@ func (p *Process) connect(ctx context.Context, opt Options) (*wire.Client, error
 	if err != nil {
 		return nil, err
 	}
-	bypass := func(ctx context.Context) (net.Conn, error) { return p.tls.DialBypass(ctx, socket) }
-	return wire.Dial(ctx, conn, wire.Options{PingInterval: opt.PingInterval, DialBypass: bypass})
+	return wire.Dial(ctx, conn, wire.Options{PingInterval: opt.PingInterval, DialBypass: p.bypassDialer(socket, opt.logger())})
+}
+
+// bypassDialer reports the first failure, which otherwise shows only as higher CPU use.
+func (p *Process) bypassDialer(socket net.Addr, log *slog.Logger) func(context.Context) (net.Conn, error) {
+	var once sync.Once
+	return func(ctx context.Context) (net.Conn, error) {
+		conn, err := p.tls.DialBypass(ctx, socket)
+		if err != nil && !errors.Is(ctx.Err(), context.Canceled) && running(p) {
+			once.Do(func() {
+				log.Warn("no second connection to a plugin; its records take a slower way", "plugin", p.file.Name, "error", err)
+			})
+		}
+		return conn, err
+	}
 }
 
 func (p *Process) dial() (*grpc.ClientConn, error) {
