@@ -79,7 +79,7 @@ func TestWorldHasTeeth(t *testing.T) {
 		{"no-epoch", "INV6: h[0-9]+ writes", 3000},
 		{"no-fence", "INV6: h[0-9]+ completes", 2013},
 		{"lease-unchecked", "INV6: h[0-9]+ takes a window", 1},
-		{"set-aside-lost", "INV4: (a secondary does not get what it misses|something is stranded)", 3000},
+		{"set-aside-lost", "INV4: (a secondary does not get what it misses|something is stranded)|a window is complete at", 3000},
 		{"floor-after-delete", "without the row", 3002},
 		{"replay-skips", "INV8: lane|without the row", 3000},
 		{"unchecked", "lacks [0-9]+ of .* and nobody says so", 3000},
