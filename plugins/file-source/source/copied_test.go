@@ -100,7 +100,10 @@ func playRotations(t *testing.T, name, steps string) {
 		scene(t, name+" "+where, func(t *testing.T, h *host, dir string) {
 			put(t, dir, "a.log", "")
 			must(t, os.MkdirAll(filepath.Join(dir, old), 0o755))
-			(&rotatedLog{t: t, h: h, dir: dir, old: old}).play(steps)
+			l := &rotatedLog{t: t, h: h, dir: dir, old: old}
+			if l.play(steps); !contains(steps, "L") {
+				h.arrivedInOrder(l.lines[:len(h.arrived)]...) // play has checked that none is missing
+			}
 			if contains(h.said(), "rotated files are not read") {
 				t.Errorf("a warning although nothing is missing:\n%s", h.said())
 			}

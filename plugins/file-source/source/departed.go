@@ -112,6 +112,7 @@ func (t *table) departed(f *file, pin *os.File, s seen) {
 			t.offer(f)
 		}
 		f.pin, f.seen, f.since, f.strayed = pin, s, time.Now(), false
+		t.outlived(f)
 	})
 }
 

@@ -33,6 +33,7 @@ type host struct {
 	lastRun uint64
 	runs    map[uint64]*hostRun
 	store   map[sdk.Stream]*kept
+	arrived []string // the values, in their order
 	// holding: nothing is called durable.
 	holding bool
 	// sealed, if set, lets a revoke make everything durable although the host is
@@ -245,7 +246,7 @@ func (h *host) keep(k *kept, s sdk.Span, v frame.View) {
 		for j := range rec.Headers {
 			rec.Headers[j].Value = bytes.Clone(rec.Headers[j].Value)
 		}
-		k.rows = append(k.rows, rec)
+		k.rows, h.arrived = append(k.rows, rec), append(h.arrived, string(rec.Value))
 	}
 	k.next = s.Next
 }

@@ -89,6 +89,7 @@ func (t *table) elsewhere(f *file, path string, s seen) {
 			t.forget(f)
 			return
 		}
+		t.outlived(f)
 		t.offer(f)
 	})
 }
@@ -114,6 +115,7 @@ func (t *table) ended(f *file) { t.locked(func() { f.ended = f.gone || f.last })
 
 // forget drops a file that the host does not carry. The table is locked.
 func (t *table) forget(f *file) {
+	t.dropElder(f)
 	if t.streams[f.stream] == f {
 		delete(t.streams, f.stream)
 	}

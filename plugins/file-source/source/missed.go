@@ -106,6 +106,7 @@ func (t *table) addLineage(l *lineage) {
 			for _, f := range []*file{a.original, a.file} {
 				if f != nil && f.rotatedOf == l && t.streams[f.stream] == nil {
 					t.streams[f.stream] = f
+					t.outlived(f)
 					t.wait(f)
 				}
 			}

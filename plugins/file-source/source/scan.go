@@ -107,6 +107,7 @@ func (r *reader) pause(ctx context.Context, d time.Duration) bool {
 
 // once takes one look.
 func (s *scanner) once(ctx context.Context) error {
+	defer s.table.traced()
 	s.look++
 	s.inodes = map[string]map[uint64]string{}
 	s.count, s.unfinished, s.oddity = 0, false, nil

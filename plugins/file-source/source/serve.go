@@ -26,7 +26,7 @@ const quantum = 64 << 20
 func (r *reader) serve(ctx context.Context) {
 	p := newPass(r)
 	for {
-		tn, turnCtx, err := r.table.take(ctx)
+		tn, turnCtx, err := r.table.take(ctx, r.mostHeld)
 		if err != nil {
 			return
 		}

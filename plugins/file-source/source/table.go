@@ -49,6 +49,8 @@ type file struct {
 	stored, begun bool
 	// resumed is the witness with which its first run began.
 	resumed content.Witness
+	// foundAfter is how many looks were over when it was found.
+	foundAfter int
 	// placeholder: it stands for a file with nothing to read, and its stream ends at once.
 	placeholder bool
 
@@ -111,6 +113,9 @@ type table struct {
 	lost []*file
 	// lineages are those that have yet to be checked for doubtful rotations.
 	lineages []*lineage
+	// elders are the files that have left a name, by that name, oldest first.
+	elders map[string][]*file
+	looks  int // that are over
 	// looking: the first look at the directory is not over.
 	looking bool
 	// listing: the directory is being walked, so more files may be about to wait.
@@ -125,7 +130,7 @@ func newTable(wanted func(sdk.Stream) bool) *table {
 	return &table{
 		wanted:  wanted,
 		changed: make(chan struct{}), streams: map[sdk.Stream]*file{}, held: map[*file]struct{}{},
-		looking: true, named: map[string]int64{},
+		looking: true, elders: map[string][]*file{}, named: map[string]int64{},
 	}
 }
 
@@ -165,7 +170,10 @@ func (t *table) locked(f func()) {
 // add takes a file with a stream that is not known yet.
 func (t *table) add(f *file) {
 	t.locked(func() {
-		t.streams[f.stream] = f
+		t.streams[f.stream], f.foundAfter = f, t.looks
+		if f.pin != nil {
+			t.outlived(f)
+		}
 		t.wait(f)
 	})
 }
@@ -208,6 +216,7 @@ func (t *table) changedAt(f *file, path string, s seen) {
 		f.strayed, f.last, f.gone, f.ended, f.suspect = false, false, false, false, false
 		f.pin, f.final, f.rotatedOf, f.copy = nil, false, nil, ""
 		t.streams[f.stream] = f // it may have been forgotten just now
+		t.dropElder(f)
 		t.offer(f)
 	})
 }

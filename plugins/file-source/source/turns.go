@@ -3,6 +3,7 @@ package source
 import (
 	"context"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/twg-io/twg/plugins/file-source/content"
@@ -42,13 +43,15 @@ func turnOf(f *file) *turn {
 }
 
 // take waits for a file that has something to read, and gives it to the
-// caller, who must call endTurn.
-func (t *table) take(ctx context.Context) (tn *turn, turnCtx context.Context, err error) {
+// caller, who must call endTurn. most is as for next.
+func (t *table) take(ctx context.Context, most int) (tn *turn, turnCtx context.Context, err error) {
 	err = t.await(ctx, func() bool {
-		if len(t.ready) == 0 {
+		i := slices.IndexFunc(t.ready, func(f *file) bool { return t.mayRead(f, len(t.held) < most) })
+		if i < 0 {
 			return false
 		}
-		f := t.ready[0]
+		f := t.ready[i]
+		copy(t.ready[1:], t.ready[:i])
 		t.ready = t.ready[1:]
 		f.queued, f.dirty = false, false
 		tn = turnOf(f)
