@@ -3,6 +3,7 @@ package sink
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"log/slog"
 	"runtime"
 
@@ -42,10 +43,25 @@ func (c *config) openExtra(ctx context.Context) *opened {
 	if err == nil {
 		o := &opened{conn: conn}
 		if err = c.prepare(ctx, o); err == nil {
+			err = o.checkIndependent(ctx)
+		}
+		if err == nil {
 			return o
 		}
 		pgdial.Discard(conn)
 	}
 	slog.Debug("writing without another connection", "reason", err)
 	return nil
+}
+
+// checkIndependent fails if rows on one connection could need rows that are still queued for another.
+func (o *opened) checkIndependent(ctx context.Context) error {
+	if o.typed == nil {
+		return nil
+	}
+	table, err := o.typed.Referencing(ctx)
+	if table != "" {
+		return fmt.Errorf("table %s has a foreign key to one that this sink may write", table)
+	}
+	return err
 }

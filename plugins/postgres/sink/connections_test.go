@@ -78,6 +78,33 @@ func TestStreamsWhoseRowsMayReplaceEachOtherShareAConnection(t *testing.T) {
 	}
 }
 
+func TestTablesThatReferToEachOtherShareAConnection(t *testing.T) {
+	defer func(before int) { cores = before }(cores)
+	cores = 4
+	streams := []sdk.Stream{{Topic: "a"}, {Topic: "b", Partition: 1}}
+	for name, c := range map[string]struct {
+		table, child, parent string
+		want                 int64
+	}{
+		"to itself":         {"t", "t", "t", 1},
+		"between topics":    {"t_{topic}", "t_a", "t_b", 1},
+		"to a lookup table": {"t_{topic}", "t_a", "lookup", 2},
+		"from another":      {"t", "lookup", "t", 2},
+	} {
+		r := &typedRig{rig: newRig(t, shared), mode: "append", table: c.table, contracts: []sdk.Contract{orders()}}
+		r.role = sdk.RoleGating
+		r.exec("create table "+c.parent+" (code int unique)", "create table if not exists "+c.child+" ()",
+			"alter table "+c.child+" add parent int references "+c.parent+" (code)")
+		h := r.start(streams...)
+		for i, s := range streams {
+			h.on(s).write(0, put(i, 1))
+		}
+		if got := r.number("select count(distinct pid) from _twg.backends"); got != c.want {
+			t.Errorf("%s: %d connections wrote, want %d", name, got, c.want)
+		}
+	}
+}
+
 // withOneConnection returns a rig for the owner of r's database, who may connect once.
 func (r *rig) withOneConnection() *rig {
 	plain, role := r.newRole()
