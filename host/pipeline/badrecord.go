@@ -46,7 +46,7 @@ func (e *env) haltForRefusals(err error) bool {
 	}
 	share, ok := errors.AsType[*typed.ShareError](err)
 	if ok {
-		e.halt(fmt.Errorf("pipeline %q halts: %w. Mend the contract or the producer. To go on and keep such records as refused, run twg run with --accept-refused", e.cfg.Name, share))
+		e.halt(fmt.Errorf("pipeline %q halts: %w. Mend the contract, the producer or the table. To go on and keep such records as refused, run twg run with --accept-refused", e.cfg.Name, share))
 	}
 	return ok
 }

@@ -8,7 +8,7 @@ func (p *Pipeline) stopIfCaughtUp() {
 	if !p.cfg.UntilCaughtUp || p.stopping() || !p.caughtUp() {
 		return
 	}
-	if done, err := p.in.topics.doneWaiting(p.log); done {
+	if done, err := p.in.topics.doneWaiting(p.log); done && !p.haltForRefusals(p.cfg.Tables.CheckShare()) {
 		p.stop(err)
 	}
 }

@@ -79,6 +79,22 @@ func TestTypedGateHalts(t *testing.T) {
 	}
 }
 
+// The table refuses one row of a hundred, and the last one tips the share.
+func TestWhatTheTableRefusesLastFailsTheRun(t *testing.T) {
+	for limit, fails := range map[float64]bool{.95: true, 1: false} {
+		synctest.Test(t, func(t *testing.T) {
+			topic, table := newTopic(1, 1008), newFakeTable(false)
+			topic.keep(part(0), 8, 1008)
+			table.caps.WholeFrames = true
+			err := New(gatedBy(topic, table, table.tables(t, typedtest.Contracts{}, limit))).Run(t.Context())
+			if said := strings.Contains(fmt.Sprint(err), "10 of the last 1000 records") && strings.Contains(fmt.Sprint(err), "twg refused list"); said != fails || !fails && err != nil {
+				t.Errorf("with a limit of %g %%: %v", limit, err)
+			}
+			table.want(t, part(0), 8, 1008)
+		})
+	}
+}
+
 // The waiting stream has far more than the budget holds.
 func TestTypedStreamWaitsForItsSchemaAlone(t *testing.T) {
 	for _, place := range []string{"gate", "secondary"} {

@@ -129,6 +129,6 @@ func (w *writer) count(a *answer) {
 		return
 	}
 	if recent, passed := t.share.add(loadOf(a.runs)); passed && w.use.Path == Live {
-		w.use.Alarm(t.tooMany(recent).Error() + "; raw has them all, and " + t.totals.whereToLook + " says why")
+		w.use.Alarm(t.tooMany(recent, "; raw has them all, and "+t.totals.whereToLook+" says why").Error())
 	}
 }

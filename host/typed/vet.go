@@ -32,8 +32,22 @@ type ShareError struct{ text string }
 
 func (e *ShareError) Error() string { return e.text }
 
-func (t *Tables) tooMany(r ratio) *ShareError {
-	return &ShareError{fmt.Sprintf("%d of the last %d records for sink %q are refused, more than max_refused_percent = %g", r.refused, r.all, t.cfg.Name, t.share.limit)}
+func (t *Tables) tooMany(r ratio, more string) *ShareError {
+	return &ShareError{fmt.Sprintf("%d of the last %d records for sink %q are refused, more than max_refused_percent = %g%s", r.refused, r.all, t.cfg.Name, t.share.limit, more)}
+}
+
+// tooManyBefore has no example at hand.
+func (t *Tables) tooManyBefore(r ratio) *ShareError {
+	return t.tooMany(r, "; "+t.totals.whereToLook+" says why")
+}
+
+// CheckShare is for the end of a run. What a table itself refuses is known only after
+// the write, and the last ones have no next write that would halt.
+func (t *Tables) CheckShare() error {
+	if t == nil || !t.share.recent().above(t.share.limit) {
+		return nil
+	}
+	return t.tooManyBefore(t.share.recent())
 }
 
 // vet says why a part must not be sent.
@@ -59,11 +73,10 @@ func (w *writer) checkShare(v frame.View, p *part) error {
 	if !r.above(w.tables.share.limit) {
 		return nil
 	}
-	err := w.tables.tooMany(r)
-	if len(p.typed.Refused) > 0 {
-		err.text += ", such as " + newRecordError(v, p.typed.Refused[0]).Error()
+	if len(p.typed.Refused) == 0 {
+		return w.tables.tooManyBefore(r)
 	}
-	return err
+	return w.tables.tooMany(r, ", such as "+newRecordError(v, p.typed.Refused[0]).Error())
 }
 
 // setAside leaves the refused records out of a part and answers them as rejected: a
