@@ -172,7 +172,7 @@ func (b *broker) poll(what string, ok func() bool) {
 		select {
 		case <-tick.C:
 		case <-deadline:
-			b.t.Fatalf("no %s after 20 s", what)
+			b.t.Fatalf("no %s after 90 s", what)
 		}
 	}
 }

@@ -70,7 +70,7 @@ func (r *reader) fetchOnce(ctx context.Context, broker int32, runs []*run, large
 		r.handOver(ctx, c)
 	}
 	if c.bytes > asked {
-		nextLarge = min(c.bytes, r.set.prefetch())
+		nextLarge = min(c.bytes, r.set.prefetch()/2) // one slow broker must not have all turns
 	}
 	return nextLarge, c.throttled
 }

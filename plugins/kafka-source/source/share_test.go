@@ -77,6 +77,32 @@ func TestOnlyAFewBrokersSendLargeBatchesAtOnce(t *testing.T) {
 	h.untilRows(2 * brokers)
 }
 
+func TestASilentBrokerLeavesATurnAtLargeBatches(t *testing.T) {
+	t.Parallel()
+	b := newBroker(t)
+	b.create(1, "t", nil)
+	value := make([]byte, prefetchRequests*minFetch)
+	_, _ = rand.Read(value)
+	b.produce(&kgo.Record{Topic: "t", Value: value})
+	set := b.settings("g", "t")
+	set.FetchMaxBytes = minFetch
+	var asked atomic.Bool
+	answer := make(chan struct{})
+	defer close(answer)
+	b.ControlKey(int16(kmsg.Fetch), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		if r.(*kmsg.FetchRequest).Topics[0].Partitions[0].FetchOffset == 1 {
+			asked.Store(true)
+			b.SleepControl(func() { <-answer })
+		}
+		return nil, nil, false
+	})
+	h := newHost(t).open(set)
+	b.poll("request behind the batch", asked.Load)
+	if !h.reader.(*reader).large.TryAcquire(set.prefetch() / 2) {
+		t.Error("no other broker could be asked for a large batch")
+	}
+}
+
 func TestAThrottleIsExplainedAndHoldsUpNoCommit(t *testing.T) {
 	t.Parallel()
 	b := newBroker(t)
