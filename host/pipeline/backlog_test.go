@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twg-io/twg/host/flow"
@@ -98,13 +99,18 @@ func (r *rig) blamesBudget() bool {
 	return slices.ContainsFunc(r.p.Status().Waits, func(w Wait) bool { return strings.Contains(w.Reason, "memory_budget") })
 }
 
-func TestRecoveryYieldsToASinkWithABacklog(t *testing.T) {
-	h := newHealth(newEnv(Config{Logger: quiet()}))
-	for _, backlog := range []bool{true, false} {
-		h.grantCredit(nil, backlog)
-		h.grantCredit(nil, false)
-		if h.check(time.Now(), sinkLoad{open: true}, func() bool { return true }); h.strained() != backlog {
-			t.Errorf("backlog %t, strained %t", backlog, h.strained())
-		}
+func TestRecoveryYieldsToABacklogThatLasts(t *testing.T) {
+	for lasts, yields := range map[time.Duration]bool{time.Millisecond: false, checkEvery: true} {
+		synctest.Test(t, func(t *testing.T) {
+			h := newHealth(newEnv(Config{Logger: quiet()}))
+			h.check(time.Now(), sinkLoad{open: true}, nil)
+			h.grantCredit(nil, true)
+			time.Sleep(lasts)
+			h.grantCredit(nil, false)
+			time.Sleep(checkEvery - lasts)
+			if h.check(time.Now(), sinkLoad{open: true}, nil); h.strained() != yields {
+				t.Errorf("after a backlog of %s: strained %t", lasts, h.strained())
+			}
+		})
 	}
 }

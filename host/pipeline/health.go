@@ -24,6 +24,7 @@ type health struct {
 	pressure   *flow.Pressure
 	stuck      *flow.Stuck
 	bottleneck flow.Bottleneck
+	backlog    flow.Backlog
 	writes     writeHealth
 
 	checkedAt       time.Time
@@ -33,8 +34,6 @@ type health struct {
 	// first sample; standingQueue is its value at that check. Taking the minimum
 	// ignores bursts.
 	minQueued, standingQueue int64
-	// backlog: the sink has had one since the last check; hadBacklog is its value at that check.
-	backlog, hadBacklog bool
 }
 
 func newHealth(e *env) *health {
@@ -50,14 +49,14 @@ func (h *health) inDoubt() bool { return h.writes.failures > 0 || h.stuck.Level(
 // strained reports whether the gating path has no room to spare for recovery.
 func (h *health) strained() bool {
 	state := h.pressure.State()
-	return h.budget.Used() > h.budget.Budget()/2 || h.hadBacklog || state == flow.Degraded || state == flow.Critical
+	return h.budget.Used() > h.budget.Budget()/2 || h.backlog.Standing() || state == flow.Degraded || state == flow.Critical
 }
 
 // grantCredit gives the source what the budget allows. During a pause or a stop, and
-// while the sink has a backlog, it gets nothing, so it stops reading but stays in its group.
+// while it should wait for the sink's backlog, it gets nothing, so it stops reading
+// but stays in its group.
 func (h *health) grantCredit(src *source, backlog bool) {
-	h.backlog = h.backlog || backlog
-	if backlog || !src.isOpen() || h.stopping() || h.pressure.Paused() {
+	if h.backlog.Observe(time.Now(), backlog) || !src.isOpen() || h.stopping() || h.pressure.Paused() {
 		return
 	}
 	if n := h.budget.Grantable(); n > 0 {
@@ -92,7 +91,7 @@ func (h *health) check(now time.Time, sink sinkLoad, expectsProgress func() bool
 	}
 	h.sampleQueue(sink.queued)
 	h.checkedAt, h.standingQueue, h.minQueued = now, h.minQueued, -1
-	h.hadBacklog, h.backlog = h.backlog, false
+	h.backlog.Review(now)
 	h.checkPressure(now)
 	h.checkBottleneck(now)
 	h.checkStuck(now, sink.open, expectsProgress)
@@ -111,7 +110,7 @@ func (h *health) checkPressure(now time.Time) {
 
 func (h *health) checkBottleneck(now time.Time) {
 	saturation := h.budget.Saturation()
-	if h.hadBacklog { // which keeps the budget from filling
+	if h.backlog.Standing() { // which keeps the budget from filling
 		saturation = 1
 	}
 	if !h.bottleneck.Observe(now, saturation, h.memory() < h.cfg.FlowControl.Pressure.MemoryDegraded) {
