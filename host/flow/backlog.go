@@ -38,6 +38,7 @@ func (b *Backlog) Observe(now time.Time, is bool) (wait bool) {
 
 // Review ends a period for Standing.
 func (b *Backlog) Review(now time.Time) {
+	b.Observe(now, b.is)
 	b.standing = b.lasted > now.Sub(b.reviewed)/4
 	b.reviewed, b.lasted = now, 0
 }

@@ -42,3 +42,13 @@ func TestTheBufferGoesOnceTheBacklogStays(t *testing.T) {
 		}
 	}
 }
+
+func TestABacklogStandsWhileNothingHappens(t *testing.T) {
+	var b Backlog
+	now := time.Unix(1e9, 0)
+	b.Review(now)
+	b.Observe(now, true)
+	if b.Review(now.Add(time.Second)); !b.Standing() {
+		t.Error("the time since the last event does not count")
+	}
+}
