@@ -73,7 +73,8 @@ func TestWriteBlocksWithoutCreditAndFlushGetsThrough(t *testing.T) {
 	s := newStepSink()
 	w, _, _, _ := openStep(t, s, sdk.GranularityBatch)
 	wrote := make(chan uint64, 1000)
-	const all = sinkCreditBatches + 1
+	const room = 16 // however small they are: sinks plan their memory for the spans of so many
+	const all = room + 1
 	go func() {
 		for seq := uint64(1); seq <= all; seq++ {
 			if w.Write(t.Context(), numbered(t, seq, 10)) != nil {
@@ -82,7 +83,7 @@ func TestWriteBlocksWithoutCreditAndFlushGetsThrough(t *testing.T) {
 			wrote <- seq
 		}
 	}()
-	for range sinkCreditBatches {
+	for range room {
 		receive(t, wrote, "write")
 	}
 	receive(t, s.writes, "first batch") // and there it waits
@@ -93,7 +94,7 @@ func TestWriteBlocksWithoutCreditAndFlushGetsThrough(t *testing.T) {
 		t.Fatal(err)
 	}
 	receive(t, s.writes, "batch after a flush")
-	for range sinkCreditBatches/4 - 1 { // credit comes back by the quarter
+	for range room/4 - 1 { // credit comes back by the quarter
 		s.goOn <- struct{}{}
 	}
 	if seq := receive(t, wrote, "write with new credit"); seq != all {
