@@ -79,6 +79,9 @@ func (r *reader) giveUp(ctx context.Context, runs []uint64) error {
 // held, or runs to give up.
 func (t *table) next(ctx context.Context, most int) (streams []sdk.Stream, leaving []uint64, err error) {
 	err = t.await(ctx, func() bool {
+		if t.looks == 0 {
+			return false // a log is announced with its rotations, which are found last
+		}
 		if t.listing && len(t.waiting) < announceAtOnce {
 			return false // each announcement costs the sink a commit
 		}

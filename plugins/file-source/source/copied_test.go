@@ -169,6 +169,7 @@ func TestBothStreamsOfACopyAreAnnouncedTogether(t *testing.T) {
 	files.add(&file{stream: sdk.Stream{Incarnation: "log"}, copy: "copy"})
 	files.add(&file{stream: sdk.Stream{Incarnation: "copy"}})
 	files.add(&file{stream: sdk.Stream{Incarnation: "another"}})
+	files.traced(nil)
 	if streams, _, err := files.next(t.Context(), 1); err != nil || len(streams) != 2 {
 		t.Errorf("with room for one: %v, %v", streams, err)
 	}

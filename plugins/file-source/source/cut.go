@@ -33,6 +33,9 @@ func (t *table) shrunk(f *file, size int64) {
 			delivered = f.next
 		}
 		f.cut = f.cut || size < delivered
+		if f.queued && f.next == 0 { // it may begin as before, and no witness would tell
+			f.cut, f.known.mtime = true, f.seen.mtime
+		}
 	})
 }
 
@@ -48,8 +51,13 @@ func (p *pass) beginAnew(tn *turn) {
 func (p *pass) readCopy(ctx context.Context, tn *turn) {
 	p.discard(tn)
 	defer p.discard(tn)
-	if p.out.in = p.findCopy(ctx, tn); p.out.in == nil {
+	copies := p.copiesOf(tn)
+	if p.out.in = p.findCopy(ctx, tn, copies); p.out.in == nil {
 		return
+	}
+	defer p.warnOfCopiesAfter(tn, copies[0])
+	if tn.waits {
+		p.log.Warn("a log was cut before its earlier rotations were read; its lines go ahead of theirs", "file", tn.path)
 	}
 	tn.first, tn.final = false, true
 	err := p.begin(ctx, p.out.in, tn, sdk.MaxPosition)
@@ -68,16 +76,32 @@ func (p *pass) discard(tn *turn) {
 	p.out.begin(tn)
 }
 
-// findCopy returns the rotation that continues what was delivered, or nil. It warns
-// of the copies that later cuts have left.
-func (p *pass) findCopy(ctx context.Context, tn *turn) (in *content.Reader) {
+// copiesOf are the rotations that cuts may have left since the file was last itself, newest first.
+func (p *pass) copiesOf(tn *turn) []rotation {
 	if info, err := os.Stat(tn.path); err != nil || seenAs(info).inode != p.table.snapshot(tn.file).known.inode {
 		return nil // it was renamed or deleted, not cut
 	}
-	found := slices.DeleteFunc(p.rotationsOf(tn.path, listings{}), func(c rotation) bool { return c.size == 0 || c.mtime.Before(tn.modified) })
+	return withoutArchives(slices.DeleteFunc(p.rotationsOf(tn.path, listings{}), func(c rotation) bool {
+		return c.size == 0 || c.mtime.Before(tn.modified)
+	}))
+}
+
+// warnOfCopiesAfter names what further cuts have left while a copy was being read.
+func (p *pass) warnOfCopiesAfter(tn *turn, newest rotation) {
+	var later []string
+	for _, c := range p.copiesOf(tn) {
+		if c.mtime.After(newest.mtime) {
+			later = append(later, c.path)
+		}
+	}
+	p.warnOfUnread(tn.file.as, later)
+}
+
+// findCopy returns the rotation that continues what was delivered, or nil. It warns
+// of the copies that later cuts have left.
+func (p *pass) findCopy(ctx context.Context, tn *turn, found []rotation) (in *content.Reader) {
 	var chosen rotation
 	var doubtful []string
-	found = withoutArchives(found)
 	for _, c := range found[:min(len(found), recentRotations)] {
 		if other := p.openCopy(ctx, tn, c); in == nil {
 			in, chosen = other, c

@@ -73,6 +73,9 @@ func (s *scanner) follow(p *place, placed bool) bool {
 		s.lose(p.name, p.file)
 	case f.last:
 	case changed && !placed:
+		if next := s.places[p.name]; next != nil && next.file != nil {
+			s.table.grewBeside(p.file, next.file)
+		}
 		s.table.departed(p.file, p.pin, p.seen)
 	case placed || s.quiet(p.since):
 		s.table.lastTurn(p.file, p.seen, !placed)

@@ -1,9 +1,14 @@
 package source
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/twg-io/twg/plugins/file-source/content"
+)
 
 // A log's lines are delivered in the order in which they were written, although they lie
 // in several files: a table that upserts has nothing else to tell which is the latest.
+// The order gives way where waiting could lose lines, or might never end.
 
 // outlived notes that f has left its name, after all that were noted before. The table is locked.
 func (t *table) outlived(f *file) {
@@ -14,6 +19,7 @@ func (t *table) outlived(f *file) {
 
 // dropElder undoes outlived. The table is locked.
 func (t *table) dropElder(f *file) {
+	f.overlapsAt = 0
 	if left := slices.DeleteFunc(t.elders[f.as], func(o *file) bool { return o == f }); len(left) > 0 {
 		t.elders[f.as] = left
 	} else {
@@ -21,19 +27,76 @@ func (t *table) dropElder(f *file) {
 	}
 }
 
-// traced says that a look is over, so the elders of the files that it found are known.
-func (t *table) traced() { t.locked(func() { t.looks++ }) }
+// grewBeside notes that a rotation is still written to although its log has a new file.
+// Those lines have no order among the new file's.
+func (t *table) grewBeside(f, successor *file) {
+	t.locked(func() {
+		if f.overlapsAt == 0 && successor.foundAfter < t.looks && !content.Compressed(f.as) {
+			f.overlapsAt = f.seen.size
+		}
+	})
+}
 
-// mayRead reports whether no elder of f has anything to read. One that cannot be announced
-// for lack of room does not count, since f may have to make that room. The table is locked.
-func (t *table) mayRead(f *file, room bool) bool {
+// untraced are the files with rotations that an unfinished look has not taken up.
+func (s *scanner) untraced() (files []*file) {
+	dirs := listings{}
+	for name, p := range s.places {
+		if !p.resumed && p.file != nil && len(s.rotationsOf(s.root.join(name), dirs)) > 0 {
+			files = append(files, p.file)
+		}
+	}
+	return files
+}
+
+// traced says that a look is over, so the elders of the files that it found are known, with exceptions.
+func (t *table) traced(except []*file) {
+	t.locked(func() {
+		if t.looks++; t.looks == 1 {
+			groupByName(t.waiting)
+		}
+		for _, f := range except {
+			f.foundAfter = t.looks
+		}
+	})
+}
+
+// groupByName moves each file behind the earlier ones of its name.
+func groupByName(files []*file) {
+	first := map[string]int{}
+	for i, f := range slices.Backward(files) {
+		first[f.as] = i
+	}
+	slices.SortStableFunc(files, func(a, b *file) int { return first[a.as] - first[b.as] })
+}
+
+// due is the index of the ready file that has the next turn, or -1. One that waits for its
+// elders has a turn too after each change, but only to see whether it was cut. The table is locked.
+func (t *table) due(most int) (i int, waits bool) {
+	if i = slices.IndexFunc(t.ready, func(f *file) bool { return f.stirred || t.mayRead(f, true) }); i >= 0 {
+		return i, !t.mayRead(t.ready[i], true)
+	}
+	if len(t.held) < most || len(t.ready) <= most/2 {
+		return -1, false
+	}
+	// So many wait that their elders find little or no room with the host.
+	return slices.IndexFunc(t.ready, func(f *file) bool { return t.mayRead(f, false) }), false
+}
+
+// mayRead reports whether no elder of f has lines left. The table is locked.
+func (t *table) mayRead(f *file, evenUnannounced bool) bool {
 	for _, o := range t.elders[f.as] {
 		if o == f {
 			break
 		}
-		if o.state == waiting && room || o.fresh || o.queued || o.turn != nil || o.dirty || o.postponed {
+		if (o.state == waiting && evenUnannounced || o.isUnfinished()) && !o.isInOverlap() {
 			return false
 		}
 	}
 	return f.foundAfter < t.looks
 }
+
+func (f *file) isUnfinished() bool {
+	return f.fresh || f.queued || f.turn != nil || f.dirty || f.postponed || f.failed || f.strayed && !f.gone
+}
+
+func (f *file) isInOverlap() bool { return 0 < f.overlapsAt && f.overlapsAt <= f.next }

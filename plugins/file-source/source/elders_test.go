@@ -2,10 +2,16 @@ package source
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
+
+	"github.com/twg-io/twg/sdk"
 )
 
 func (h *host) arrivedInOrder(want ...string) {
@@ -45,6 +51,168 @@ func TestALogKeepsItsOrderBehindASlowSink(t *testing.T) {
 			h.has(lines...)
 			h.arrivedInOrder(lines...)
 		})
+	}
+}
+
+// backlog leaves a.log with a delivered line, and returns it without credit for more.
+func backlog(t *testing.T, h *host, dir string) *rotatedLog {
+	put(t, dir, "a.log", "")
+	l := &rotatedLog{t: t, h: h, dir: dir}
+	l.play("W+-")
+	h.limits.FrameRecords = 1
+	h.grant(0)
+	return l
+}
+
+// meanwhile takes steps like play, while the sink takes nothing.
+func (l *rotatedLog) meanwhile(steps string) {
+	for _, step := range steps {
+		if l.running = false; step == '+' {
+			l.start()
+		} else {
+			l.play(string(step))
+		}
+		elapse(2 * time.Second)
+	}
+}
+
+func TestALogThatIsCutWhileItWaitsLosesNothing(t *testing.T) {
+	for name, banner := range map[string]string{"new first lines": "", "the same first line": "banner"} {
+		scene(t, name, func(t *testing.T, h *host, dir string) {
+			l := backlog(t, h, dir)
+			release := stallRotations(h)
+			l.meanwhile("WC")
+			h.grant(1 << 40)
+			l.writeBanner(banner)
+			for _, steps := range []string{"W+", "W", "W"} {
+				l.meanwhile(steps)
+				l.copyTruncate()
+				l.writeBanner(banner) // before a look finds it empty
+				elapse(2 * time.Second)
+			}
+			release()
+			h.has(l.lines...)
+			if !contains(h.said(), "its lines go ahead of theirs") {
+				t.Errorf("no warning of the order:\n%s", h.said())
+			}
+		})
+	}
+}
+
+func (l *rotatedLog) writeBanner(text string) {
+	if text != "" {
+		l.lines = append(l.lines, text)
+		add(l.t, l.dir+"/a.log", text+"\n")
+	}
+}
+
+func TestCutsWhileACopyIsReadAreNamed(t *testing.T) {
+	scene(t, "the sink takes nothing", func(t *testing.T, h *host, dir string) {
+		l := backlog(t, h, dir)
+		l.meanwhile("WCW+CWCW")
+		h.grant(1 << 40)
+		h.has(l.lines[0], l.lines[1], l.lines[2], l.lines[4])
+		if strings.Count(h.said(), "rotated="+dir+"/a.log.1") != 1 {
+			t.Errorf("the copy with %s is not named once:\n%s", l.lines[3], h.said())
+		}
+		l.play("-+")
+	})
+}
+
+// stallRotations keeps the first reader of a rotated file busy until release is called.
+func stallRotations(h *host) (release func()) {
+	released, stalled := make(chan struct{}), new(atomic.Bool)
+	h.tune = func(s *Source) {
+		s.openFile = func(path string) (*os.File, error) {
+			f, err := os.Open(path)
+			if !strings.HasSuffix(path, ".log") && !stalled.Swap(true) {
+				<-released
+			}
+			return f, err
+		}
+	}
+	release = sync.OnceFunc(func() { close(released) })
+	h.t.Cleanup(release)
+	return release
+}
+
+func TestRotationsKeepTheirOrderWhenTheyAreRenamedAgain(t *testing.T) {
+	scene(t, "before their turn", func(t *testing.T, h *host, dir string) {
+		l := backlog(t, h, dir)
+		l.meanwhile("WRWRWRW+RW")
+		h.grant(1 << 40)
+		h.has(l.lines...)
+		h.arrivedInOrder(l.lines...)
+	})
+}
+
+func TestNothingOvertakesARotationThatHalts(t *testing.T) {
+	scene(t, "a line is too long", func(t *testing.T, h *host, dir string) {
+		l := backlog(t, h, dir)
+		add(t, dir+"/a.log", strings.Repeat("x", 2000)+"\n")
+		l.play("RW")
+		h.limits.MaxRecordBytes = 1000
+		h.grant(1 << 40)
+		l.start()
+		h.haltsWith("max_record_bytes")
+		elapse(time.Minute)
+		h.arrivedInOrder(l.lines[0])
+	})
+}
+
+func TestTroubleWithAnotherFileLeavesALogItsOrder(t *testing.T) {
+	scene(t, "at the start", func(t *testing.T, h *host, dir string) {
+		l := backlog(t, h, dir)
+		l.play("WRW")
+		put(t, dir, "busy.log", "")
+		put(t, dir, "plain.log", "plain\n")
+		until := time.Now().Add(time.Minute)
+		h.tune = func(s *Source) {
+			s.openFile = func(path string) (*os.File, error) {
+				if strings.HasSuffix(path, "busy.log") && time.Now().Before(until) {
+					return nil, &os.PathError{Op: "open", Path: path, Err: syscall.EBUSY}
+				}
+				return os.Open(path)
+			}
+		}
+		h.grant(1 << 40)
+		l.start()
+		elapse(2 * time.Minute)
+		h.arrivedInOrder(l.lines[0], "plain", l.lines[1], l.lines[2])
+	})
+}
+
+func TestLinesWrittenBesideTheNewFileDoNotKeepItWaiting(t *testing.T) {
+	scene(t, "a writer stays with the rotated file", func(t *testing.T, h *host, dir string) {
+		l := backlog(t, h, dir)
+		l.meanwhile("+WRW")
+		add(t, dir+"/a.log.1", strings.Repeat("late\n", 1000))
+		elapse(2 * time.Second)
+		for range 100 {
+			h.grant(1)
+			elapse(time.Second)
+		}
+		if at := slices.Index(h.arrived, l.lines[2]); at < 2 || h.arrived[1] != l.lines[1] {
+			t.Errorf("the lines came as %q", h.arrived)
+		}
+	})
+}
+
+func TestALogWaitsForRoomForItsRotationUnlessManyDo(t *testing.T) {
+	const most = 4
+	for logs, want := range map[int]int{2: -1, 3: 0} {
+		files := newTable(func(sdk.Stream) bool { return true })
+		for i := range most {
+			f := &file{as: fmt.Sprint(i), state: started}
+			if files.held[f] = struct{}{}; i < logs {
+				files.outlived(&file{as: f.as, state: waiting})
+				files.offer(f)
+			}
+		}
+		files.traced(nil)
+		if got, _ := files.due(most); got != want {
+			t.Errorf("%d logs wait: file %d is due, want %d", logs, got, want)
+		}
 	}
 }
 

@@ -118,6 +118,11 @@ func TestRotatedFilesDoNotWaitForASinkThatSealsLate(t *testing.T) {
 		want := rotatedMany(t, h, dir)
 		h.sealed = map[sdk.Stream]int64{}
 		h.open(dir, logs).has(want...)
+		for i := range 30 {
+			if log := fmt.Sprint(i, ".log"); slices.Index(h.arrived, "last"+log) > slices.Index(h.arrived, "new"+log) {
+				t.Errorf("%s went ahead of its rotation", log)
+			}
+		}
 	})
 }
 

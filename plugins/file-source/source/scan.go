@@ -107,7 +107,7 @@ func (r *reader) pause(ctx context.Context, d time.Duration) bool {
 
 // once takes one look.
 func (s *scanner) once(ctx context.Context) error {
-	defer s.table.traced()
+	defer func() { s.table.traced(s.untraced()) }()
 	s.look++
 	s.inodes = map[string]map[uint64]string{}
 	s.count, s.unfinished, s.oddity = 0, false, nil

@@ -31,9 +31,9 @@ func (r *reader) serve(ctx context.Context) {
 			return
 		}
 		more, err := p.turn(turnCtx, tn)
-		over := turnCtx.Err() != nil || errors.Is(err, errRunOver)
-		r.table.endTurn(tn, more && err == nil)
-		if err != nil && !over {
+		failed := err != nil && turnCtx.Err() == nil && !errors.Is(err, errRunOver)
+		r.table.endTurn(tn, more && err == nil, failed)
+		if failed {
 			r.settle(ctx, tn, err)
 			r.fail(ctx, err)
 			return
@@ -112,8 +112,8 @@ func (p *pass) read(ctx context.Context, tn *turn) (more bool, err error) {
 
 func (p *pass) recordsOf(ctx context.Context, in *content.Reader, tn *turn) (more bool, err error) {
 	size, err := p.recognize(in, tn)
-	if err != nil {
-		return false, err
+	if err != nil || tn.waits {
+		return err == nil, err
 	}
 	if err := p.begin(ctx, in, tn, size); err != nil {
 		return false, err

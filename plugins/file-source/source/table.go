@@ -51,6 +51,10 @@ type file struct {
 	resumed content.Witness
 	// foundAfter is how many looks were over when it was found.
 	foundAfter int
+	// overlapsAt is where the lines begin that it got beside its log's new file; 0: it has none.
+	overlapsAt int64
+	// stirred: it has changed at its name since its last turn. failed: its turn ends the source.
+	stirred, failed bool
 	// placeholder: it stands for a file with nothing to read, and its stream ends at once.
 	placeholder bool
 
@@ -212,7 +216,7 @@ func (t *table) snapshot(f *file) file {
 // again.
 func (t *table) changedAt(f *file, path string, s seen) {
 	t.locked(func() {
-		f.path, f.seen, f.since = path, s, time.Now()
+		f.path, f.seen, f.since, f.stirred = path, s, time.Now(), true
 		f.strayed, f.last, f.gone, f.ended, f.suspect = false, false, false, false, false
 		f.pin, f.final, f.rotatedOf, f.copy = nil, false, nil, ""
 		t.streams[f.stream] = f // it may have been forgotten just now

@@ -3,7 +3,6 @@ package source
 import (
 	"context"
 	"os"
-	"slices"
 	"time"
 
 	"github.com/twg-io/twg/plugins/file-source/content"
@@ -20,6 +19,8 @@ type turn struct {
 	since time.Time // the file's
 	// first: nothing of the run was looked at before.
 	first bool
+	// waits: its elders come first, so it is read only if it was cut.
+	waits bool
 
 	// These are the file's, as the turn found them.
 	name                   sdk.Stream
@@ -46,15 +47,16 @@ func turnOf(f *file) *turn {
 // caller, who must call endTurn. most is as for next.
 func (t *table) take(ctx context.Context, most int) (tn *turn, turnCtx context.Context, err error) {
 	err = t.await(ctx, func() bool {
-		i := slices.IndexFunc(t.ready, func(f *file) bool { return t.mayRead(f, len(t.held) < most) })
+		i, waits := t.due(most)
 		if i < 0 {
 			return false
 		}
 		f := t.ready[i]
 		copy(t.ready[1:], t.ready[:i])
 		t.ready = t.ready[1:]
-		f.queued, f.dirty = false, false
+		f.queued, f.dirty, f.stirred = false, false, false
 		tn = turnOf(f)
+		tn.waits = waits
 		turnCtx, tn.cancel = context.WithCancel(ctx)
 		f.turn = tn
 		return true
@@ -63,13 +65,13 @@ func (t *table) take(ctx context.Context, most int) (tn *turn, turnCtx context.C
 }
 
 // endTurn gives a file back. more: it is known to have more to read.
-func (t *table) endTurn(tn *turn, more bool) {
+func (t *table) endTurn(tn *turn, more, failed bool) {
 	tn.cancel()
 	t.locked(func() {
 		f := tn.file
-		f.turn = nil
-		if f.dirty || more {
-			f.dirty = false
+		f.turn, f.failed = nil, f.failed || failed
+		again := f.dirty || more
+		if f.dirty = false; again && (!f.strayed || f.gone) { // else the scanner offers it, once it knows where it is
 			t.offer(f)
 		}
 		close(tn.done)
