@@ -17,8 +17,9 @@ type Batcher struct {
 	checks   []Check
 	queues   []*Queue
 	workerOf map[sdk.Stream]int
-	working  int     // how many queues have a worker
-	growth   *growth // nil unless RunUpTo started them
+	working  int                       // how many queues have a worker
+	growth   *growth                   // nil unless RunUpTo started them
+	family   func(topic string) string // nil: streams are not grouped
 }
 
 // Worker drains its queue and answers every job. An error fails the session.

@@ -9,23 +9,27 @@ import (
 
 // growth holds the places of workers that have not been hired yet.
 type growth struct {
-	family func(topic string) string
 	hire   func(context.Context) Worker
 	places []chan Worker
 }
 
-// RunUpTo is Run for a sink whose workers are costly. It begins with first. Streams with
-// the same partition number whose topics have the same family share a worker, and so keep
-// their order, as a file and its successor must. Write calls hire for each new such group,
-// until there are most workers or hire returns nil.
+// RunGrouped is Run, except that streams with the same partition number whose topics have
+// the same family share a worker, and so keep their order, as a file and its successor must.
+func (w *Batcher) RunGrouped(family func(topic string) string, workers ...Worker) {
+	w.family = family
+	w.Run(workers...)
+}
+
+// RunUpTo is RunGrouped for a sink whose workers are costly. It begins with first. Write
+// calls hire for each new group, until there are most workers or hire returns nil.
 func (w *Batcher) RunUpTo(most int, family func(topic string) string, first Worker, hire func(context.Context) Worker) {
-	w.growth = &growth{family: family, hire: hire}
+	w.growth = &growth{hire: hire}
 	workers := []Worker{first}
 	for range most - 1 {
 		place := make(chan Worker)
 		w.growth.places, workers = append(w.growth.places, place), append(workers, standIn(place))
 	}
-	w.Run(workers...)
+	w.RunGrouped(family, workers...)
 	w.working = 1
 }
 
@@ -48,8 +52,8 @@ var turnSeed = maphash.MakeSeed()
 
 // workerFor gives new streams to the workers in turn, and after maxTurns by their hash.
 func (w *Batcher) workerFor(ctx context.Context, s sdk.Stream) int {
-	if w.growth != nil {
-		s = sdk.Stream{Topic: w.growth.family(s.Topic), Partition: s.Partition}
+	if w.family != nil {
+		s = sdk.Stream{Topic: w.family(s.Topic), Partition: s.Partition}
 	}
 	if i, known := w.workerOf[s]; known {
 		return i

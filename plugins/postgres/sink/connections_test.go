@@ -59,15 +59,17 @@ func TestStreamsWhoseRowsMayReplaceEachOtherShareAConnection(t *testing.T) {
 	cores = 4
 	streams := []sdk.Stream{{Topic: "a"}, {Topic: "a", Incarnation: "next"}, {Topic: "b"}}
 	for name, c := range map[string]struct {
-		mode, table string
-		want        int
+		mode, table, set string
+		want             int
 	}{
-		"appended":          {"append", "{contract}", 2},
-		"one table":         {"upsert", "{contract}", 1},
-		"a table per topic": {"upsert", "{topic}", 2},
+		"appended":               {"append", "{contract}", "", 2},
+		"one table":              {"upsert", "{contract}", "", 1},
+		"a table per topic":      {"upsert", "{topic}", "", 2},
+		"as configured":          {"upsert", "{contract}", `,"connections":4`, 2},
+		"appended as configured": {"append", "{contract}", `,"connections":4`, 3},
 	} {
 		r := &typedRig{rig: newRig(t, shared), mode: c.mode, table: c.table, contracts: []sdk.Contract{orders()}}
-		r.role, r.contracts[0].Topics = sdk.RoleGating, []string{"a"} // b has the contract by default
+		r.role, r.set, r.contracts[0].Topics = sdk.RoleGating, c.set, []string{"a"} // b has the contract by default
 		h := r.start(streams...)
 		for i, s := range streams {
 			h.on(s).write(0, put(i, 1))
@@ -86,10 +88,12 @@ func TestTablesThatReferToEachOtherShareAConnection(t *testing.T) {
 		table, child, parent string
 		want                 int64
 	}{
-		"to itself":         {"t", "t", "t", 1},
-		"between topics":    {"t_{topic}", "t_a", "t_b", 1},
-		"to a lookup table": {"t_{topic}", "t_a", "lookup", 2},
-		"from another":      {"t", "lookup", "t", 2},
+		"to itself":              {"t", "t", "t", 1},
+		"between topics":         {"t_{topic}", "t_a", "t_b", 1},
+		"to a lookup table":      {"t_{topic}", "t_a", "lookup", 2},
+		"from another":           {"t", "lookup", "t", 2},
+		"between dated ones":     {"t_{topic}", "posts_20260101", "users_20260101", 2},
+		"between shortened ones": {"{topic}_t", strings.Repeat("c", 54) + "_0123abcd", strings.Repeat("p", 54) + "_0123abcd", 1},
 	} {
 		r := &typedRig{rig: newRig(t, shared), mode: "append", table: c.table, contracts: []sdk.Contract{orders()}}
 		r.role = sdk.RoleGating
@@ -102,6 +106,23 @@ func TestTablesThatReferToEachOtherShareAConnection(t *testing.T) {
 		if got := r.number("select count(distinct pid) from _twg.backends"); got != c.want {
 			t.Errorf("%s: %d connections wrote, want %d", name, got, c.want)
 		}
+	}
+}
+
+func TestAPartitionsForeignKeyCountsForItsTable(t *testing.T) {
+	defer func(before int) { cores = before }(cores)
+	cores = 4
+	r := &typedRig{rig: newRig(t, shared), mode: "append", table: "t_{topic}", contracts: []sdk.Contract{orders()}}
+	r.role = sdk.RoleGating
+	r.exec("create table t_c (code int unique, parent int) partition by range (code)",
+		"create table rest partition of t_c default", "alter table rest add foreign key (parent) references t_c (code)")
+	streams := []sdk.Stream{{Topic: "a"}, {Topic: "b"}}
+	h := r.start(streams...)
+	for i, s := range streams {
+		h.on(s).write(0, put(i, 1))
+	}
+	if got := r.number("select count(distinct pid) from _twg.backends"); got != 1 {
+		t.Errorf("%d connections wrote", got)
 	}
 }
 

@@ -5,13 +5,15 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/jackc/pgx/v5"
 )
 
-// referencesSQL lists the foreign keys within a schema.
+// referencesSQL lists the foreign keys within a schema. A partition stands for its table.
 const referencesSQL = `select child.relname::text, parent.relname::text from pg_constraint k
-	join pg_class child on child.oid = k.conrelid join pg_class parent on parent.oid = k.confrelid
+	join pg_class child on child.oid = coalesce(pg_partition_root(k.conrelid), k.conrelid)
+	join pg_class parent on parent.oid = coalesce(pg_partition_root(k.confrelid), k.confrelid)
 	join pg_namespace n on n.oid = child.relnamespace and n.oid = parent.relnamespace
 	where k.contype = 'f' and n.nspname = $1`
 
@@ -33,8 +35,12 @@ func (w *Writer) Referencing(ctx context.Context) (table string, _ error) {
 	return table, err
 }
 
-// hashed is the end of a name that fit has shortened.
-const hashed = `_[0-9a-f]{8}$`
+var hashed = regexp.MustCompile(`_[0-9a-f]{8}$`)
+
+// isShortened reports whether fit may have made a name.
+func isShortened(name string) bool {
+	return len(name) > maxName-utf8.UTFMax && hashed.MatchString(name)
+}
 
 // mayWrite tells by its name whether a table can get rows, from topics yet unknown too.
 func (c Config) mayWrite() func(table string) bool {
@@ -43,5 +49,6 @@ func (c Config) mayWrite() func(table string) bool {
 		return func(table string) bool { return slices.Contains(known, table) }
 	}
 	name := strings.NewReplacer(`\{topic\}`, ".*", `\{contract\}`, ".*").Replace(regexp.QuoteMeta(c.Pattern.Table))
-	return regexp.MustCompile("^" + name + "$|" + hashed).MatchString
+	fits := regexp.MustCompile("^" + name + "$")
+	return func(table string) bool { return fits.MatchString(table) || isShortened(table) }
 }
