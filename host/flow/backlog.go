@@ -13,7 +13,8 @@ const (
 // Backlog follows whether batches pile up before the sink. Not safe for concurrent use.
 type Backlog struct {
 	is        bool
-	until     time.Time // when there last was one
+	withheld  bool
+	until     time.Time // when there last was one, or the source had no credit for one
 	freeUntil time.Time
 
 	reviewed time.Time
@@ -27,6 +28,8 @@ func (b *Backlog) Observe(now time.Time, is bool) (wait bool) {
 	switch {
 	case b.is:
 		b.lasted, b.until = b.lasted+since, now
+	case b.withheld:
+		b.until = now
 	case is:
 		if b.until = now; refilledIn < since && since < burstyFor {
 			b.freeUntil = now.Add(burstyFor)
@@ -35,6 +38,10 @@ func (b *Backlog) Observe(now time.Time, is bool) (wait bool) {
 	b.is = is
 	return is && now.After(b.freeUntil)
 }
+
+// Withhold takes whether the budget keeps the source waiting from now on. A queue that
+// is short for that reason, as during the warm-up, says nothing about the source's speed.
+func (b *Backlog) Withhold(is bool) { b.withheld = is }
 
 // Review ends a period for Standing.
 func (b *Backlog) Review(now time.Time) {

@@ -43,6 +43,19 @@ func TestTheBufferGoesOnceTheBacklogStays(t *testing.T) {
 	}
 }
 
+func TestTimeWithoutCreditIsNotTheSourcesFault(t *testing.T) {
+	var b Backlog
+	now := time.Unix(1e9, 0)
+	b.Observe(now, true)
+	b.Observe(now, false)
+	b.Withhold(true)
+	b.Observe(now.Add(5*time.Second), false)
+	b.Withhold(false)
+	if !b.Observe(now.Add(5*time.Second+refilledIn), true) {
+		t.Error("the source gets the whole budget")
+	}
+}
+
 func TestABacklogStandsWhileNothingHappens(t *testing.T) {
 	var b Backlog
 	now := time.Unix(1e9, 0)

@@ -43,6 +43,24 @@ func TestASlowSinkDoesNotFillTheBudget(t *testing.T) {
 	})
 }
 
+func TestTheWarmUpDoesNotMakeASlowSinkLookLikeOneThatPauses(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := newHealth(newEnv(Config{Logger: quiet()}))
+		h.grantCredit(nil, true)
+		for h.budget.Grantable() > 0 {
+			h.budget.Granted(time.Now(), mib)
+			h.budget.Receive(mib, 1, 1)
+		}
+		h.grantCredit(nil, false) // the sink holds all that the warm-up allows
+		time.Sleep(2 * time.Second)
+		h.budget.Release(mib, 1, 1)
+		h.grantCredit(nil, false)
+		if !h.backlog.Observe(time.Now(), true) {
+			t.Error("the source gets the whole budget")
+		}
+	})
+}
+
 func TestASourceThatCannotKeepItsRecordsGetsTheWholeBudget(t *testing.T) {
 	src := deepTopic(150)
 	underLoad(t, src, func(r *rig, cfg *Config) {

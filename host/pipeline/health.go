@@ -52,11 +52,15 @@ func (h *health) strained() bool {
 	return h.budget.Used() > h.budget.Budget()/2 || h.backlog.Standing() || state == flow.Degraded || state == flow.Critical
 }
 
+func (h *health) usedUp() bool { return h.budget.Credit() <= 0 && h.budget.Grantable() == 0 }
+
 // grantCredit gives the source what the budget allows. During a pause or a stop, and
 // while it should wait for the sink's backlog, it gets nothing, so it stops reading
 // but stays in its group.
 func (h *health) grantCredit(src *source, backlog bool) {
-	if h.backlog.Observe(time.Now(), backlog) || !src.isOpen() || h.stopping() || h.pressure.Paused() {
+	wait := h.backlog.Observe(time.Now(), backlog)
+	h.backlog.Withhold(h.pressure.Paused() || h.usedUp())
+	if wait || !src.isOpen() || h.stopping() || h.pressure.Paused() {
 		return
 	}
 	if n := h.budget.Grantable(); n > 0 {

@@ -97,7 +97,7 @@ func (h *health) wait(s *Status) Wait {
 	switch {
 	case h.pressure.Paused() && h.memory() >= h.cfg.FlowControl.Pressure.MemoryDegraded:
 		return Wait{Reason: "reading is paused because memory is near its limit (memory_limit, or the container's)", Since: since}
-	case h.pressure.Paused() || s.Observed.Batches > 0 && h.budget.Credit() <= 0 && h.budget.Grantable() == 0:
+	case h.pressure.Paused() || s.Observed.Batches > 0 && h.usedUp():
 		return Wait{Reason: "memory_budget is used up by records that the sink has not confirmed", Since: since}
 	}
 	return Wait{}
