@@ -145,8 +145,7 @@ func (r *run) runTogether(ctx context.Context, cancel context.CancelFunc) {
 		pipelines.Go(func() {
 			defer r.ended(i)
 			defer pr.typed.close()
-			// A topic that is not there keeps nobody else from catching up.
-			if pr.err = pr.pipe.Run(ctx); pr.err != nil && !errors.Is(pr.err, pipeline.ErrTopicsAbsent) {
+			if pr.err = pr.pipe.Run(ctx); stopsOthers(pr.err) {
 				cancel()
 			}
 		})
@@ -163,6 +162,11 @@ func (r *run) runTogether(ctx context.Context, cancel context.CancelFunc) {
 	pipelines.Wait()
 	end()
 	others.Wait()
+}
+
+// stopsOthers is false for a pipeline that failed only after it had caught up.
+func stopsOthers(err error) bool {
+	return err != nil && !errors.Is(err, pipeline.ErrTopicsAbsent) && !errors.Is(err, pipeline.ErrTooManyRefused)
 }
 
 func (r *run) ended(i int) {

@@ -1,6 +1,20 @@
 package pipeline
 
-import "context"
+import (
+	"context"
+	"errors"
+	"fmt"
+)
+
+// ErrTooManyRefused fails a run that has caught up. Nothing is left undone.
+var ErrTooManyRefused = errors.New("everything is committed, but the run fails")
+
+func (p *Pipeline) checkRefused() error {
+	if err := p.cfg.Tables.CheckShare(); err != nil {
+		return fmt.Errorf("%w: %w. Mend the cause and run twg refused retry, or allow this with --accept-refused", ErrTooManyRefused, err)
+	}
+	return nil
+}
 
 // stopIfCaughtUp implements UntilCaughtUp. A topic that will soon be readable is
 // waited for. An absent one fails the run, but only after the rest is done.
@@ -8,7 +22,7 @@ func (p *Pipeline) stopIfCaughtUp() {
 	if !p.cfg.UntilCaughtUp || p.stopping() || !p.caughtUp() {
 		return
 	}
-	if done, err := p.in.topics.doneWaiting(p.log); done && !p.haltForRefusals(p.cfg.Tables.CheckShare()) {
+	if done, err := p.in.topics.doneWaiting(p.log); done {
 		p.stop(err)
 	}
 }

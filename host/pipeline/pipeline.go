@@ -2,6 +2,7 @@ package pipeline
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/twg-io/twg/host/ackgate"
@@ -96,7 +97,7 @@ func (p *Pipeline) ingest(ctx context.Context) error {
 	unanswered := p.secondaries.reportUnanswered(p.final.Secondaries)
 	close(p.done)
 	if err == nil && p.cfg.UntilCaughtUp && ctx.Err() == nil {
-		err = unanswered
+		err = errors.Join(unanswered, p.checkRefused())
 	}
 	return err
 }

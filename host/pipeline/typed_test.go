@@ -1,6 +1,7 @@
 package pipeline
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -87,7 +88,7 @@ func TestWhatTheTableRefusesLastFailsTheRun(t *testing.T) {
 			topic.keep(part(0), 8, 1008)
 			table.caps.WholeFrames = true
 			err := New(gatedBy(topic, table, table.tables(t, typedtest.Contracts{}, limit))).Run(t.Context())
-			if said := strings.Contains(fmt.Sprint(err), "10 of the last 1000 records") && strings.Contains(fmt.Sprint(err), "twg refused list"); said != fails || !fails && err != nil {
+			if said := errors.Is(err, ErrTooManyRefused) && strings.Contains(fmt.Sprint(err), "10 of the last 1000 records") && strings.Contains(fmt.Sprint(err), "twg refused list"); said != fails || !fails && err != nil {
 				t.Errorf("with a limit of %g %%: %v", limit, err)
 			}
 			table.want(t, part(0), 8, 1008)
