@@ -33,7 +33,7 @@ func (t *table) shrunk(f *file, size int64) {
 			delivered = f.next
 		}
 		f.cut = f.cut || size < delivered
-		if f.queued && f.next == 0 { // it may begin as before, and no witness would tell
+		if f.queued && f.next == 0 && size < f.seen.size { // it may begin as before, and no witness would tell
 			f.cut, f.known.mtime = true, f.seen.mtime
 		}
 	})
@@ -42,7 +42,12 @@ func (t *table) shrunk(f *file, size int64) {
 // beginAnew asks the host for a new stream. It is the host that names it, because
 // only the sink remembers how often a file was cut.
 func (p *pass) beginAnew(tn *turn) {
-	p.table.locked(func() { tn.file.gapped = tn.file.run == tn.run })
+	info, err := os.Stat(tn.path)
+	p.table.locked(func() {
+		if tn.file.gapped = tn.file.run == tn.run; err == nil { // the next look must not count this cut again
+			tn.file.seen.size = min(tn.file.seen.size, info.Size())
+		}
+	})
 	p.events.Gap(sdk.Gap{Stream: tn.name, Run: tn.run, Wanted: p.out.next(), Cause: sdk.GapBegunAnew, Reason: "file " + tn.path + " was cut and written again"})
 }
 

@@ -99,6 +99,31 @@ func TestALogThatIsCutWhileItWaitsLosesNothing(t *testing.T) {
 	}
 }
 
+func TestACutThatAReaderSeesFirstCountsOnce(t *testing.T) {
+	scene(t, "the log is queued again when a look finds it shorter", func(t *testing.T, h *host, dir string) {
+		put(t, dir, "a.log", "")
+		l := &rotatedLog{t: t, h: h, dir: dir}
+		l.writeBanner("banner")
+		l.play("W")
+		h.open(dir, logs+`,"readers":1`).has(l.lines...)
+		h.grant(0)
+		put(t, dir, "before.log", "before\n")
+		elapse(2 * time.Second)
+		l.meanwhile("WW")
+		put(t, dir, "after.log", "after\n")
+		elapse(2 * time.Second)
+		l.copyTruncate()
+		l.writeBanner("banner")
+		for range 2 { // frames, and no look between them
+			h.grant(1)
+			elapse(0)
+		}
+		elapse(2 * time.Second)
+		h.grant(1 << 40)
+		h.has(append(l.lines, "before", "after")...)
+	})
+}
+
 func (l *rotatedLog) writeBanner(text string) {
 	if text != "" {
 		l.lines = append(l.lines, text)
