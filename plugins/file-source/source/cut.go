@@ -33,21 +33,18 @@ func (t *table) shrunk(f *file, size int64) {
 			delivered = f.next
 		}
 		f.cut = f.cut || size < delivered
-		if f.queued && f.next == 0 && size < f.seen.size { // it may begin as before, and no witness would tell
-			f.cut, f.known.mtime = true, f.seen.mtime
-		}
+		t.stopWaiting(f.as)
 	})
 }
 
 // beginAnew asks the host for a new stream. It is the host that names it, because
 // only the sink remembers how often a file was cut.
 func (p *pass) beginAnew(tn *turn) {
-	info, err := os.Stat(tn.path)
-	p.table.locked(func() {
-		if tn.file.gapped = tn.file.run == tn.run; err == nil { // the next look must not count this cut again
-			tn.file.seen.size = min(tn.file.seen.size, info.Size())
-		}
-	})
+	var newest rotation
+	if copies := p.copiesOf(tn); len(copies) > 0 {
+		newest = copies[0]
+	}
+	p.table.locked(func() { tn.file.gapped, tn.file.lastCopy = tn.file.run == tn.run, &newest })
 	p.events.Gap(sdk.Gap{Stream: tn.name, Run: tn.run, Wanted: p.out.next(), Cause: sdk.GapBegunAnew, Reason: "file " + tn.path + " was cut and written again"})
 }
 
@@ -61,9 +58,6 @@ func (p *pass) readCopy(ctx context.Context, tn *turn) {
 		return
 	}
 	defer p.warnOfCopiesAfter(tn, copies[0])
-	if tn.waits {
-		p.log.Warn("a log was cut before its earlier rotations were read; its lines go ahead of theirs", "file", tn.path)
-	}
 	tn.first, tn.final = false, true
 	err := p.begin(ctx, p.out.in, tn, sdk.MaxPosition)
 	for more := true; more && err == nil; tn.from = p.out.next() {
@@ -91,7 +85,7 @@ func (p *pass) copiesOf(tn *turn) []rotation {
 	}))
 }
 
-// warnOfCopiesAfter names what further cuts have left while a copy was being read.
+// warnOfCopiesAfter names what further cuts have left while twg was busy with one.
 func (p *pass) warnOfCopiesAfter(tn *turn, newest rotation) {
 	var later []string
 	for _, c := range p.copiesOf(tn) {

@@ -24,6 +24,7 @@ func (t *table) dropElder(f *file) {
 		t.elders[f.as] = left
 	} else {
 		delete(t.elders, f.as)
+		delete(t.urgent, f.as)
 	}
 }
 
@@ -69,30 +70,33 @@ func groupByName(files []*file) {
 	slices.SortStableFunc(files, func(a, b *file) int { return first[a.as] - first[b.as] })
 }
 
-// due is the index of the ready file that has the next turn, or -1. One that waits for its
-// elders has a turn too after each change, but only to see whether it was cut. The table is locked.
-func (t *table) due(most int) (i int, waits bool) {
-	if i = slices.IndexFunc(t.ready, func(f *file) bool { return f.stirred || t.mayRead(f, true) }); i >= 0 {
-		return i, !t.mayRead(t.ready[i], true)
-	}
-	if len(t.held) < most || len(t.ready) <= most/2 {
-		return -1, false
+// due is the index of the ready file that has the next turn, or -1. The table is locked.
+func (t *table) due(most int) int {
+	i := slices.IndexFunc(t.ready, func(f *file) bool { return t.mayRead(f, true) })
+	if i >= 0 || len(t.held) < most || len(t.ready) <= most/2 {
+		return i
 	}
 	// So many wait that their elders find little or no room with the host.
-	return slices.IndexFunc(t.ready, func(f *file) bool { return t.mayRead(f, false) }), false
+	return slices.IndexFunc(t.ready, func(f *file) bool { return t.mayRead(f, false) })
 }
 
-// mayRead reports whether no elder of f has lines left. The table is locked.
+// mayRead reports whether f need not wait for its elders. The table is locked.
 func (t *table) mayRead(f *file, evenUnannounced bool) bool {
+	inPlace := f.pin == nil && !f.last
+	return f.foundAfter < t.looks && (inPlace && t.urgent[f.as] || t.awaits(f, evenUnannounced) == nil)
+}
+
+// awaits returns an elder of f that has lines left, or nil. The table is locked.
+func (t *table) awaits(f *file, evenUnannounced bool) *file {
 	for _, o := range t.elders[f.as] {
 		if o == f {
 			break
 		}
 		if (o.state == waiting && evenUnannounced || o.isUnfinished()) && !o.isInOverlap() {
-			return false
+			return o
 		}
 	}
-	return f.foundAfter < t.looks
+	return nil
 }
 
 func (f *file) isUnfinished() bool {

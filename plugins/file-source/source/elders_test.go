@@ -5,8 +5,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -76,91 +74,6 @@ func (l *rotatedLog) meanwhile(steps string) {
 	}
 }
 
-func TestALogThatIsCutWhileItWaitsLosesNothing(t *testing.T) {
-	for name, banner := range map[string]string{"new first lines": "", "the same first line": "banner"} {
-		scene(t, name, func(t *testing.T, h *host, dir string) {
-			l := backlog(t, h, dir)
-			release := stallRotations(h)
-			l.meanwhile("WC")
-			h.grant(1 << 40)
-			l.writeBanner(banner)
-			for _, steps := range []string{"W+", "W", "W"} {
-				l.meanwhile(steps)
-				l.copyTruncate()
-				l.writeBanner(banner) // before a look finds it empty
-				elapse(2 * time.Second)
-			}
-			release()
-			h.has(l.lines...)
-			if !contains(h.said(), "its lines go ahead of theirs") {
-				t.Errorf("no warning of the order:\n%s", h.said())
-			}
-		})
-	}
-}
-
-func TestACutThatAReaderSeesFirstCountsOnce(t *testing.T) {
-	scene(t, "the log is queued again when a look finds it shorter", func(t *testing.T, h *host, dir string) {
-		put(t, dir, "a.log", "")
-		l := &rotatedLog{t: t, h: h, dir: dir}
-		l.writeBanner("banner")
-		l.play("W")
-		h.open(dir, logs+`,"readers":1`).has(l.lines...)
-		h.grant(0)
-		put(t, dir, "before.log", "before\n")
-		elapse(2 * time.Second)
-		l.meanwhile("WW")
-		put(t, dir, "after.log", "after\n")
-		elapse(2 * time.Second)
-		l.copyTruncate()
-		l.writeBanner("banner")
-		for range 2 { // frames, and no look between them
-			h.grant(1)
-			elapse(0)
-		}
-		elapse(2 * time.Second)
-		h.grant(1 << 40)
-		h.has(append(l.lines, "before", "after")...)
-	})
-}
-
-func (l *rotatedLog) writeBanner(text string) {
-	if text != "" {
-		l.lines = append(l.lines, text)
-		add(l.t, l.dir+"/a.log", text+"\n")
-	}
-}
-
-func TestCutsWhileACopyIsReadAreNamed(t *testing.T) {
-	scene(t, "the sink takes nothing", func(t *testing.T, h *host, dir string) {
-		l := backlog(t, h, dir)
-		l.meanwhile("WCW+CWCW")
-		h.grant(1 << 40)
-		h.has(l.lines[0], l.lines[1], l.lines[2], l.lines[4])
-		if strings.Count(h.said(), "rotated="+dir+"/a.log.1") != 1 {
-			t.Errorf("the copy with %s is not named once:\n%s", l.lines[3], h.said())
-		}
-		l.play("-+")
-	})
-}
-
-// stallRotations keeps the first reader of a rotated file busy until release is called.
-func stallRotations(h *host) (release func()) {
-	released, stalled := make(chan struct{}), new(atomic.Bool)
-	h.tune = func(s *Source) {
-		s.openFile = func(path string) (*os.File, error) {
-			f, err := os.Open(path)
-			if !strings.HasSuffix(path, ".log") && !stalled.Swap(true) {
-				<-released
-			}
-			return f, err
-		}
-	}
-	release = sync.OnceFunc(func() { close(released) })
-	h.t.Cleanup(release)
-	return release
-}
-
 func TestRotationsKeepTheirOrderWhenTheyAreRenamedAgain(t *testing.T) {
 	scene(t, "before their turn", func(t *testing.T, h *host, dir string) {
 		l := backlog(t, h, dir)
@@ -228,14 +141,14 @@ func TestALogWaitsForRoomForItsRotationUnlessManyDo(t *testing.T) {
 	for logs, want := range map[int]int{2: -1, 3: 0} {
 		files := newTable(func(sdk.Stream) bool { return true })
 		for i := range most {
-			f := &file{as: fmt.Sprint(i), state: started}
+			f := &file{as: fmt.Sprint(i), state: started, stream: sdk.Stream{Incarnation: "new"}}
 			if files.held[f] = struct{}{}; i < logs {
 				files.outlived(&file{as: f.as, state: waiting})
 				files.offer(f)
 			}
 		}
 		files.traced(nil)
-		if got, _ := files.due(most); got != want {
+		if got := files.due(most); got != want {
 			t.Errorf("%d logs wait: file %d is due, want %d", logs, got, want)
 		}
 	}

@@ -102,6 +102,7 @@ func (t *table) passesOver(ctx context.Context, tn *turn) (over bool, err error)
 func (t *table) addLineage(l *lineage) {
 	t.locked(func() {
 		t.lineages = append(t.lineages, l)
+		t.limitWaitOf(l)
 		for _, a := range l.past {
 			for _, f := range []*file{a.original, a.file} {
 				if f != nil && f.rotatedOf == l && t.streams[f.stream] == nil {

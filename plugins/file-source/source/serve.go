@@ -67,6 +67,7 @@ func (p *pass) turn(ctx context.Context, tn *turn) (more bool, err error) {
 		p.troubles.over(tn.file)
 		return false, p.end(ctx, tn)
 	}
+	p.warnBefore(tn)
 	more, err = p.read(ctx, tn)
 	if tn.pin != nil && errors.Is(err, syscall.ESTALE) {
 		err = fs.ErrNotExist // a file server does not keep what others have deleted
@@ -94,6 +95,16 @@ func (p *pass) turn(ctx context.Context, tn *turn) (more bool, err error) {
 	return more, err
 }
 
+// warnBefore says what has gone wrong while a file waited for its turn.
+func (p *pass) warnBefore(tn *turn) {
+	if tn.overtakes {
+		p.log.Warn("a log cannot wait for its rotations; its lines go ahead of theirs", "file", tn.path)
+	}
+	if tn.lastCopy != nil {
+		p.warnOfCopiesAfter(tn, *tn.lastCopy)
+	}
+}
+
 // read sends what the file holds from the turn's position on.
 func (p *pass) read(ctx context.Context, tn *turn) (more bool, err error) {
 	in, err := p.content(tn)
@@ -112,8 +123,8 @@ func (p *pass) read(ctx context.Context, tn *turn) (more bool, err error) {
 
 func (p *pass) recordsOf(ctx context.Context, in *content.Reader, tn *turn) (more bool, err error) {
 	size, err := p.recognize(in, tn)
-	if err != nil || tn.waits {
-		return err == nil, err
+	if err != nil {
+		return false, err
 	}
 	if err := p.begin(ctx, in, tn, size); err != nil {
 		return false, err

@@ -53,8 +53,10 @@ type file struct {
 	foundAfter int
 	// overlapsAt is where the lines begin that it got beside its log's new file; 0: it has none.
 	overlapsAt int64
-	// stirred: it has changed at its name since its last turn. failed: its turn ends the source.
-	stirred, failed bool
+	// overtook: it had a turn before its elders were done. failed: its turn ends the source.
+	overtook, failed bool
+	// lastCopy is the newest that there was when it began anew, until its next turn.
+	lastCopy *rotation
 	// placeholder: it stands for a file with nothing to read, and its stream ends at once.
 	placeholder bool
 
@@ -119,6 +121,8 @@ type table struct {
 	lineages []*lineage
 	// elders are the files that have left a name, by that name, oldest first.
 	elders map[string][]*file
+	// urgent are those of the names whose file does not wait for them.
+	urgent map[string]bool
 	looks  int // that are over
 	// looking: the first look at the directory is not over.
 	looking bool
@@ -134,7 +138,7 @@ func newTable(wanted func(sdk.Stream) bool) *table {
 	return &table{
 		wanted:  wanted,
 		changed: make(chan struct{}), streams: map[sdk.Stream]*file{}, held: map[*file]struct{}{},
-		looking: true, elders: map[string][]*file{}, named: map[string]int64{},
+		looking: true, elders: map[string][]*file{}, urgent: map[string]bool{}, named: map[string]int64{},
 	}
 }
 
@@ -177,6 +181,8 @@ func (t *table) add(f *file) {
 		t.streams[f.stream], f.foundAfter = f, t.looks
 		if f.pin != nil {
 			t.outlived(f)
+		} else if t.beginsLikeAnElder(f) {
+			t.limitWait(f.as, bannerPatience)
 		}
 		t.wait(f)
 	})
@@ -216,7 +222,7 @@ func (t *table) snapshot(f *file) file {
 // again.
 func (t *table) changedAt(f *file, path string, s seen) {
 	t.locked(func() {
-		f.path, f.seen, f.since, f.stirred = path, s, time.Now(), true
+		f.path, f.seen, f.since = path, s, time.Now()
 		f.strayed, f.last, f.gone, f.ended, f.suspect = false, false, false, false, false
 		f.pin, f.final, f.rotatedOf, f.copy = nil, false, nil, ""
 		t.streams[f.stream] = f // it may have been forgotten just now

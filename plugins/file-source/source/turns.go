@@ -19,12 +19,13 @@ type turn struct {
 	since time.Time // the file's
 	// first: nothing of the run was looked at before.
 	first bool
-	// waits: its elders come first, so it is read only if it was cut.
-	waits bool
+	// overtakes: it is the file's first although its elders are not done.
+	overtakes bool
 
 	// These are the file's, as the turn found them.
 	name                   sdk.Stream
 	rotatedOf              *lineage
+	lastCopy               *rotation
 	copy                   string
 	pin                    *os.File
 	witness                content.Witness
@@ -38,7 +39,7 @@ type turn struct {
 func turnOf(f *file) *turn {
 	return &turn{
 		file: f, run: f.run, from: f.next, path: f.path, since: f.since, first: !f.caught,
-		name: f.name, copy: f.copy, pin: f.pin, witness: f.witness, modified: f.known.mtime,
+		name: f.name, copy: f.copy, pin: f.pin, witness: f.witness, modified: f.known.mtime, lastCopy: f.lastCopy,
 		last: f.last, gone: f.gone || f.placeholder, rotatedOf: f.rotatedOf, final: f.final, cut: f.cut, done: make(chan struct{}),
 	}
 }
@@ -47,16 +48,16 @@ func turnOf(f *file) *turn {
 // caller, who must call endTurn. most is as for next.
 func (t *table) take(ctx context.Context, most int) (tn *turn, turnCtx context.Context, err error) {
 	err = t.await(ctx, func() bool {
-		i, waits := t.due(most)
+		i := t.due(most)
 		if i < 0 {
 			return false
 		}
 		f := t.ready[i]
 		copy(t.ready[1:], t.ready[:i])
 		t.ready = t.ready[1:]
-		f.queued, f.dirty, f.stirred = false, false, false
 		tn = turnOf(f)
-		tn.waits = waits
+		tn.overtakes = !f.overtook && t.awaits(f, true) != nil
+		f.queued, f.dirty, f.lastCopy, f.overtook = false, false, nil, f.overtook || tn.overtakes
 		turnCtx, tn.cancel = context.WithCancel(ctx)
 		f.turn = tn
 		return true
