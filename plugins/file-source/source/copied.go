@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/twg-io/twg/plugins/file-source/content"
+	"github.com/twg-io/twg/sdk"
 )
 
 // copytruncate leaves a log's lines in a file that twg has never seen, while the sink
@@ -56,9 +57,16 @@ func (s *scanner) original(l *lineage, a ancestor, log origin) *file {
 	if s.table.of(id) != nil || l.has(func(f *file) bool { return f.stream == id }) {
 		return nil
 	}
+	f := restOf(id, l.name, a.rotation, a.file.stream.Incarnation)
+	f.rotatedOf = l
+	return f
+}
+
+// restOf is a stream of a log that lies in c, a copy with an incarnation of its own.
+func restOf(id sdk.Stream, log string, c rotation, incarnation string) *file {
 	return &file{
-		stream: id, copy: a.file.stream.Incarnation, state: resting, as: l.name, path: a.path,
-		seen: a.seen, known: a.seen, since: time.Now(), last: true, final: true, rotatedOf: l,
+		stream: id, copy: incarnation, state: resting, as: log, path: c.path,
+		seen: c.seen, known: c.seen, since: time.Now(), last: true, final: true,
 	}
 }
 
@@ -66,7 +74,7 @@ func (s *scanner) original(l *lineage, a ancestor, log origin) *file {
 // read a busy log further than its copy goes. Anything else is a copy of other lines.
 func (p *pass) passCopy(ctx context.Context, tn *turn) error {
 	p.discard(tn)
-	if !p.table.isMerelyShort(tn) {
+	if tn.rotatedOf == nil || !p.table.isMerelyShort(tn) {
 		p.warnOfUnread(tn.file.as, []string{tn.path})
 	}
 	return p.end(ctx, tn)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"slices"
+	"time"
 
 	"github.com/twg-io/twg/plugins/file-source/content"
 	"github.com/twg-io/twg/sdk"
@@ -39,25 +40,28 @@ func (t *table) shrunk(f *file, size int64) {
 
 // beginAnew asks the host for a new stream. It is the host that names it, because
 // only the sink remembers how often a file was cut.
-func (p *pass) beginAnew(tn *turn) {
-	var newest rotation
-	if copies := p.copiesOf(tn); len(copies) > 0 {
-		newest = copies[0]
-	}
-	p.table.locked(func() { tn.file.gapped, tn.file.lastCopy = tn.file.run == tn.run, &newest })
+func (p *pass) beginAnew(tn *turn, copies *trail) {
+	p.warnOfCopies(tn, copies)
+	p.table.locked(func() { tn.file.gapped, tn.file.trail = tn.file.run == tn.run, copies })
 	p.events.Gap(sdk.Gap{Stream: tn.name, Run: tn.run, Wanted: p.out.next(), Cause: sdk.GapBegunAnew, Reason: "file " + tn.path + " was cut and written again"})
 }
 
 // readCopy delivers the rest of a file that was cut from the copy that rotation
-// made before, if there is one.
-func (p *pass) readCopy(ctx context.Context, tn *turn) {
+// made before, if there is one. The trail leads on from that; nil: the file has left its name.
+func (p *pass) readCopy(ctx context.Context, tn *turn) *trail {
 	p.discard(tn)
 	defer p.discard(tn)
-	copies := p.copiesOf(tn)
-	if p.out.in = p.findCopy(ctx, tn, copies); p.out.in == nil {
-		return
+	if !p.isInPlace(tn) {
+		return nil
 	}
-	defer p.warnOfCopiesAfter(tn, copies[0])
+	copies := &trail{from: tn.modified}
+	if p.out.in, copies.last = p.findCopy(ctx, tn); p.out.in != nil {
+		p.readRest(ctx, tn)
+	}
+	return copies
+}
+
+func (p *pass) readRest(ctx context.Context, tn *turn) {
 	tn.first, tn.final = false, true
 	err := p.begin(ctx, p.out.in, tn, sdk.MaxPosition)
 	for more := true; more && err == nil; tn.from = p.out.next() {
@@ -75,47 +79,38 @@ func (p *pass) discard(tn *turn) {
 	p.out.begin(tn)
 }
 
-// copiesOf are the rotations that cuts may have left since the file was last itself, newest first.
-func (p *pass) copiesOf(tn *turn) []rotation {
-	if info, err := os.Stat(tn.path); err != nil || seenAs(info).inode != p.table.snapshot(tn.file).known.inode {
-		return nil // it was renamed or deleted, not cut
-	}
-	return withoutArchives(slices.DeleteFunc(p.rotationsOf(tn.path, listings{}), func(c rotation) bool {
-		return c.size == 0 || c.mtime.Before(tn.modified)
-	}))
+// isInPlace is false for a file that was renamed or deleted, not cut.
+func (p *pass) isInPlace(tn *turn) bool {
+	info, err := os.Stat(tn.path)
+	return err == nil && seenAs(info).inode == p.table.snapshot(tn.file).known.inode
 }
 
-// warnOfCopiesAfter names what further cuts have left while twg was busy with one.
-func (p *pass) warnOfCopiesAfter(tn *turn, newest rotation) {
-	var later []string
-	for _, c := range p.copiesOf(tn) {
-		if c.mtime.After(newest.mtime) {
-			later = append(later, c.path)
-		}
-	}
-	p.warnOfUnread(tn.file.as, later)
+// copiesSince are the rotations that cuts may have left since a file was last itself.
+func copiesSince(modified time.Time, rotations []rotation) []rotation {
+	return withoutArchives(slices.DeleteFunc(rotations, func(c rotation) bool { return c.size == 0 || c.mtime.Before(modified) }))
 }
 
-// findCopy returns the rotation that continues what was delivered, or nil. It warns
-// of the copies that later cuts have left.
-func (p *pass) findCopy(ctx context.Context, tn *turn, found []rotation) (in *content.Reader) {
-	var chosen rotation
-	var doubtful []string
+// warnOfCopies names what further cuts have left, where the scanner does not take it up.
+func (p *pass) warnOfCopies(tn *turn, copies *trail) {
+	if copies != nil && p.isInPlace(tn) {
+		p.warnOfUnread(tn.file.as, pathsOf(copies.advance(p.rotationsOf(tn.path, listings{}))))
+	}
+}
+
+// findCopy opens the newest rotation that continues what was delivered, if any does.
+func (p *pass) findCopy(ctx context.Context, tn *turn) (in *content.Reader, chosen rotation) {
+	var alike []rotation
+	found := copiesSince(tn.modified, p.rotationsOf(tn.path, listings{}))
 	for _, c := range found[:min(len(found), recentRotations)] {
-		if other := p.openCopy(ctx, tn, c); in == nil {
+		if other := p.openCopy(ctx, tn, c); in == nil && other != nil {
 			in, chosen = other, c
 		} else if other != nil { // both begin with all that was delivered
 			other.Close()
-			doubtful = append(doubtful, c.path)
+			alike = append(alike, c)
 		}
 	}
-	for _, c := range found {
-		if (in == nil || c.mayFollow(chosen)) && !slices.Contains(doubtful, c.path) {
-			doubtful = append(doubtful, c.path)
-		}
-	}
-	p.warnOfUnread(tn.file.as, doubtful)
-	return in
+	p.warnOfUnread(tn.file.as, pathsOf(alike))
+	return in, chosen
 }
 
 // withoutArchives leaves out app.log.1.gz beside app.log.1: it may not be complete yet.

@@ -13,10 +13,15 @@ import (
 func (s *scanner) vacate(p *place) {
 	delete(s.places, p.name)
 	s.troubles.over(p)
-	if p.file != nil && (p.pin == nil || p.file.path != s.root.join(p.name) || s.pinnedAs(p, true) != p.file.stream.Incarnation) {
+	switch {
+	case p.file == nil:
+	case p.file.path == s.root.join(p.name) && s.wasRewritten(p):
+		s.rewritten(p) // what its pin holds now is adopted
+	case p.file.path != s.root.join(p.name), p.pin == nil:
 		s.pins.unpin(p)
 		s.left(p.name, p.file)
 	}
+	s.abandonTrail(p)
 	if p.pin == nil {
 		return
 	}
@@ -26,6 +31,13 @@ func (s *scanner) vacate(p *place) {
 		s.log.Info("a file was renamed or deleted; it is read to its end", "file", p.name)
 		s.table.departed(p.file, p.pin, p.seen)
 	}
+}
+
+func (s *scanner) wasRewritten(p *place) bool {
+	if p.pin == nil {
+		return s.table.snapshot(p.file).lastCopy != nil
+	}
+	return s.pinnedAs(p, true) != p.file.stream.Incarnation
 }
 
 // pinnedAs is the incarnation of a pinned file; empty if it has none.

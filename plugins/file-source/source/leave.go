@@ -69,12 +69,13 @@ func (r *reader) quiet(since time.Time) bool {
 
 // stray is called where the file is not at its place any more. What becomes of
 // it is for the scanner to find out; where there is none, the stream ends.
-func (p *pass) stray(ctx context.Context, tn *turn) error {
+func (p *pass) stray(ctx context.Context, tn *turn, copies *trail) error {
 	if !p.set.Follow {
+		p.warnOfCopies(tn, copies)
 		p.log.Warn("a file was taken away or replaced before it was read to its end", "file", tn.path, "position", tn.from)
 		return p.end(ctx, tn)
 	}
-	p.table.strayed(tn)
+	p.table.strayed(tn, copies)
 	select {
 	case p.lookAgain <- struct{}{}:
 	default:

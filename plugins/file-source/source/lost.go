@@ -34,10 +34,13 @@ func (t *table) recheck(now time.Time, quiet time.Duration) {
 
 // strayed notes that a turn did not find its file, unless the scanner has found
 // out where it is meanwhile.
-func (t *table) strayed(tn *turn) {
+func (t *table) strayed(tn *turn, copies *trail) {
 	t.locked(func() {
 		f := tn.file
 		f.strayed = f.pin == tn.pin
+		if copies != nil {
+			f.lastCopy = &copies.last
+		}
 		if f.strayed && f.last && f.pin == nil {
 			t.lost = append(t.lost, f)
 		}

@@ -14,7 +14,10 @@ import (
 
 // identify finds out which file lies at a place.
 func (s *scanner) identify(name string, p *place) error {
-	p.tries++
+	p.tries, p.identified = p.tries+1, p.seen.mtime
+	if p.trail != nil {
+		s.recut = append(s.recut, p)
+	}
 	path := s.root.join(name)
 	incarnation, err := s.incarnation(path, name, p)
 	if err != nil {

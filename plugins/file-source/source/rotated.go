@@ -39,6 +39,13 @@ func (r rotation) mayFollow(o rotation) bool {
 	return r.path != o.path && r.mtime.Equal(o.mtime)
 }
 
+func pathsOf(rotations []rotation) (paths []string) {
+	for _, r := range rotations {
+		paths = append(paths, r.path)
+	}
+	return paths
+}
+
 func (r rotation) isDated() bool { return len(r.label) >= len("-260131") }
 
 // number is the 2 of app.log.2, or -1.

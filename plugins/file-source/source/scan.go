@@ -30,6 +30,8 @@ type scanner struct {
 	odd    map[string]int
 	oddity error
 	pins   pins
+	// recut are the places whose trails this look is to follow.
+	recut []*place
 	// unfinished: this look has met a passing error. settled: there was one that
 	// has not.
 	unfinished, settled bool
@@ -51,6 +53,10 @@ type place struct {
 	warned bool       // that the pattern matches its rotations
 	// resumed: the rotations of this name were looked for.
 	resumed bool
+	// identified is the time that its file had when it was.
+	identified time.Time
+	// trail is kept from a cut until the next content is identified.
+	trail *trail
 }
 
 // scan looks for files until ctx ends; once, if what is added does not count.
@@ -114,6 +120,7 @@ func (s *scanner) once(ctx context.Context) error {
 	if err := s.list(ctx); err != nil {
 		return err
 	}
+	s.followTrails()
 	s.followDeparted()
 	s.inodes = map[string]map[uint64]string{} // they were lost after what was seen
 	for _, f := range s.table.takeLost() {

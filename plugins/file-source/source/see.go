@@ -52,6 +52,7 @@ func (s *scanner) rewritten(p *place) {
 	if s.table.snapshot(p.file).cut {
 		p.cut = p.file.stream
 	}
+	p.trail = s.trailOf(p)
 	s.table.rewritten(p.file)
 	s.left(p.name, p.file)
 	p.file = nil

@@ -83,13 +83,11 @@ func (p *pass) turn(ctx context.Context, tn *turn) (more bool, err error) {
 	}
 	switch cut := errors.Is(err, errCut) || errors.Is(err, content.ErrShort); {
 	case errors.Is(err, fs.ErrNotExist), errors.Is(err, errReplaced):
-		p.readCopy(ctx, tn)
-		return false, p.stray(ctx, tn)
+		return false, p.stray(ctx, tn, p.readCopy(ctx, tn))
 	case cut && tn.copy != "":
 		return false, p.passCopy(ctx, tn)
 	case cut:
-		p.readCopy(ctx, tn)
-		p.beginAnew(tn)
+		p.beginAnew(tn, p.readCopy(ctx, tn))
 		return false, nil
 	}
 	return more, err
@@ -100,9 +98,7 @@ func (p *pass) warnBefore(tn *turn) {
 	if tn.overtakes {
 		p.log.Warn("a log cannot wait for its rotations; its lines go ahead of theirs", "file", tn.path)
 	}
-	if tn.lastCopy != nil {
-		p.warnOfCopiesAfter(tn, *tn.lastCopy)
-	}
+	p.warnOfCopies(tn, tn.trail)
 }
 
 // read sends what the file holds from the turn's position on.

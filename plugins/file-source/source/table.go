@@ -55,7 +55,9 @@ type file struct {
 	overlapsAt int64
 	// overtook: it had a turn before its elders were done. failed: its turn ends the source.
 	overtook, failed bool
-	// lastCopy is the newest that there was when it began anew, until its next turn.
+	// trail is kept from when it began anew until its next turn.
+	trail *trail
+	// lastCopy is set once a turn has found another content in its place: the copy that was read, if any.
 	lastCopy *rotation
 	// placeholder: it stands for a file with nothing to read, and its stream ends at once.
 	placeholder bool
@@ -224,7 +226,7 @@ func (t *table) changedAt(f *file, path string, s seen) {
 	t.locked(func() {
 		f.path, f.seen, f.since = path, s, time.Now()
 		f.strayed, f.last, f.gone, f.ended, f.suspect = false, false, false, false, false
-		f.pin, f.final, f.rotatedOf, f.copy = nil, false, nil, ""
+		f.pin, f.final, f.rotatedOf, f.copy, f.lastCopy = nil, false, nil, "", nil
 		t.streams[f.stream] = f // it may have been forgotten just now
 		t.dropElder(f)
 		t.offer(f)

@@ -25,7 +25,7 @@ type turn struct {
 	// These are the file's, as the turn found them.
 	name                   sdk.Stream
 	rotatedOf              *lineage
-	lastCopy               *rotation
+	trail                  *trail
 	copy                   string
 	pin                    *os.File
 	witness                content.Witness
@@ -39,7 +39,7 @@ type turn struct {
 func turnOf(f *file) *turn {
 	return &turn{
 		file: f, run: f.run, from: f.next, path: f.path, since: f.since, first: !f.caught,
-		name: f.name, copy: f.copy, pin: f.pin, witness: f.witness, modified: f.known.mtime, lastCopy: f.lastCopy,
+		name: f.name, copy: f.copy, pin: f.pin, witness: f.witness, modified: f.known.mtime, trail: f.trail,
 		last: f.last, gone: f.gone || f.placeholder, rotatedOf: f.rotatedOf, final: f.final, cut: f.cut, done: make(chan struct{}),
 	}
 }
@@ -57,7 +57,7 @@ func (t *table) take(ctx context.Context, most int) (tn *turn, turnCtx context.C
 		t.ready = t.ready[1:]
 		tn = turnOf(f)
 		tn.overtakes = !f.overtook && t.awaits(f, true) != nil
-		f.queued, f.dirty, f.lastCopy, f.overtook = false, false, nil, f.overtook || tn.overtakes
+		f.queued, f.dirty, f.trail, f.overtook = false, false, nil, f.overtook || tn.overtakes
 		turnCtx, tn.cancel = context.WithCancel(ctx)
 		f.turn = tn
 		return true

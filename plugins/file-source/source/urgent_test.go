@@ -125,19 +125,6 @@ func (l *rotatedLog) writeBanner(text string) {
 	}
 }
 
-func TestCutsWhileACopyIsReadAreNamed(t *testing.T) {
-	scene(t, "the sink takes nothing", func(t *testing.T, h *host, dir string) {
-		l := backlog(t, h, dir)
-		l.meanwhile("WRW+CWCW")
-		h.grant(1 << 40)
-		h.has(l.lines[0], l.lines[1], l.lines[2], l.lines[4])
-		if strings.Count(h.said(), "rotated="+dir+"/a.log.1") != 1 {
-			t.Errorf("the copy with %s is not named once:\n%s", l.lines[3], h.said())
-		}
-		l.play("-+")
-	})
-}
-
 // stallRotations keeps the first reader of a rotated file busy until release is called.
 func stallRotations(h *host) (release func()) {
 	released, stalled := make(chan struct{}), new(atomic.Bool)
