@@ -3,6 +3,7 @@ package sink
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"runtime"
@@ -50,7 +51,9 @@ func (c *config) openExtra(ctx context.Context) *opened {
 		}
 		pgdial.Discard(conn)
 	}
-	slog.Debug("writing without another connection", "reason", err)
+	if !errors.Is(ctx.Err(), context.Canceled) {
+		slog.Info("writing without another connection", "reason", err)
+	}
 	return nil
 }
 

@@ -107,6 +107,7 @@ func TestTablesThatReferToEachOtherShareAConnection(t *testing.T) {
 			t.Errorf("%s: %d connections wrote, want %d", name, got, c.want)
 		}
 	}
+	waits.await(t, `without another connection reason=table \S*t_a\S* has a foreign key`)
 }
 
 func TestAPartitionsForeignKeyCountsForItsTable(t *testing.T) {
