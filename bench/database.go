@@ -32,6 +32,7 @@ type database struct {
 	server *postgres.Server
 	name   string // empty: the server's own
 	conn   *pgx.Conn
+	warm   bool // a run has written to it
 }
 
 // startDatabase also turns on the named settings.
@@ -49,7 +50,7 @@ func startDatabase(ctx context.Context, on ...string) (*database, error) {
 		_ = s.Close()
 		return nil, fmt.Errorf("connect to postgres: %w", err)
 	}
-	return &database{s, "", conn}, nil
+	return &database{server: s, conn: conn}, nil
 }
 
 func (d *database) close() {
@@ -71,7 +72,7 @@ func (d *database) fresh(ctx context.Context, name string) (*database, error) {
 	if err != nil {
 		return nil, fmt.Errorf("connect to database %s: %w", name, err)
 	}
-	return &database{d.server, name, conn}, nil
+	return &database{server: d.server, name: name, conn: conn}, nil
 }
 
 // rawTable is a table of the database. twg writes it with its defaults, the

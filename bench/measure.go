@@ -9,6 +9,9 @@ import (
 
 // measure alternates twg and the yardstick and makes a row of the medians.
 func (h *harness) measure(ctx context.Context, bc benchCase) (row, error) {
+	if err := h.warmDatabase(ctx, bc); err != nil {
+		return row{}, err
+	}
 	var pairs []pair
 	for i := range h.options.Runs {
 		p, err := h.measurePair(ctx, bc)
@@ -19,6 +22,17 @@ func (h *harness) measure(ctx context.Context, bc benchCase) (row, error) {
 		pairs = append(pairs, p)
 	}
 	return makeRow(bc.name, h.options.Records, pairs), nil
+}
+
+// warmDatabase has the yardstick run once unmeasured. A new server makes its log files
+// during the first run, and uses them again in all others.
+func (h *harness) warmDatabase(ctx context.Context, bc benchCase) error {
+	if bc.sink != postgresSink || h.database.warm {
+		return nil
+	}
+	h.database.warm = true
+	_, err := h.runOnce(ctx, yardstick, h.place(bc), bc.topic)
+	return err
 }
 
 // measurePair runs each once.
