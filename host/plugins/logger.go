@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"log/slog"
+	"math"
 	"slices"
 
 	"github.com/hashicorp/go-hclog"
@@ -31,7 +32,7 @@ func (s slogSink) Accept(name string, level hclog.Level, msg string, args ...any
 	if name != "" && name != "stdio" {
 		to = levels[level]
 	}
-	s.to.Log(context.Background(), to, msg, withoutTime(args)...)
+	s.to.Log(context.Background(), to, msg, withIntegers(withoutTime(args))...)
 }
 
 // withoutTime drops a plugin's timestamp, since the host adds its own.
@@ -39,6 +40,17 @@ func withoutTime(args []any) []any {
 	for i := 0; i+1 < len(args); i += 2 {
 		if args[i] == "timestamp" {
 			return slices.Delete(slices.Clone(args), i, i+2)
+		}
+	}
+	return args
+}
+
+// withIntegers undoes JSON's making floats of them, which would print a position as 6.7e+07.
+func withIntegers(args []any) []any {
+	args = slices.Clone(args)
+	for i, a := range args {
+		if n, ok := a.(float64); ok && n == math.Trunc(n) && math.Abs(n) <= 1<<53 {
+			args[i] = int64(n)
 		}
 	}
 	return args

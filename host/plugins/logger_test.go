@@ -3,6 +3,7 @@ package plugins
 import (
 	"bytes"
 	"log/slog"
+	"strings"
 	"testing"
 )
 
@@ -40,5 +41,13 @@ func TestTailKeepsTheLastLines(t *testing.T) {
 	}
 	if len(got) > 2*tailLineSize+tailLines*20 {
 		t.Errorf("a line that never ends takes %d bytes", len(got))
+	}
+}
+
+func TestAPluginsNumbersAreLoggedAsItWroteThem(t *testing.T) {
+	var out strings.Builder
+	newHclog(slog.New(slog.NewTextHandler(&out, nil)), &waits{}).Named("p").Warn("cut", "position", 67109441.0, "share", 0.5, "huge", 1e300)
+	if want := "position=67109441 share=0.5 huge=1e+300"; !strings.Contains(out.String(), want) {
+		t.Errorf("want %s in %s", want, out.String())
 	}
 }
