@@ -98,6 +98,7 @@ func (p *pass) warnOfCopies(tn *turn, copies *trail) {
 }
 
 // findCopy opens the newest rotation that continues what was delivered, if any does.
+// It chooses one without opening it if there is nothing more in it.
 func (p *pass) findCopy(ctx context.Context, tn *turn) (in *content.Reader, chosen rotation) {
 	var alike []rotation
 	found := copiesSince(tn.modified, p.rotationsOf(tn.path, listings{}))
@@ -109,8 +110,21 @@ func (p *pass) findCopy(ctx context.Context, tn *turn) (in *content.Reader, chos
 			alike = append(alike, c)
 		}
 	}
+	if in == nil && len(found) > 0 && p.wasReadBeyond(tn, found[len(found)-1]) {
+		return nil, found[len(found)-1]
+	}
 	p.warnOfUnread(tn.file.as, pathsOf(alike))
 	return in, chosen
+}
+
+// sameMoment covers a tick of the file system's clock.
+const sameMoment = 50 * time.Millisecond
+
+// wasReadBeyond reports whether c is the log's copy and lacks only lines that were written
+// while it was made. One made later may be of a further cut, if the log has a banner.
+func (p *pass) wasReadBeyond(tn *turn, c rotation) bool {
+	short := !content.Compressed(c.path) && c.size < tn.from
+	return short && c.mtime.Sub(tn.modified) < sameMoment && p.layout.beginsAs(c.path, tn.file.stream)
 }
 
 // withoutArchives leaves out app.log.1.gz beside app.log.1: it may not be complete yet.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/twg-io/twg/plugins/file-source/content"
+	"github.com/twg-io/twg/sdk"
 )
 
 // doubt is what a lineage leaves unread.
@@ -90,4 +91,33 @@ func (t *table) takeDoubts() (found []doubt) {
 		return true
 	})
 	return found
+}
+
+// seekLost looks for the rotations that readers have not found. They go by their log's
+// name in warnings, since rotation gives their own to the next one.
+func (s *scanner) seekLost() {
+	dirs := listings{}
+	for _, f := range s.table.takeLost() {
+		if s.table.isStray(f) && s.seek(f.as, f) { // a place may have found it since
+			s.warnOfUnread(f.as, s.archivesOf(f, dirs))
+		}
+	}
+}
+
+// archivesOf are the compressed rotations that begin like f.
+func (s *scanner) archivesOf(f *file, dirs listings) []string {
+	all := s.rotationsOf(s.root.join(f.as), dirs)
+	return pathsOf(slices.DeleteFunc(all[:min(len(all), recentRotations)], func(c rotation) bool {
+		return !content.Compressed(c.path) || !s.layout.beginsAs(c.path, f.stream)
+	}))
+}
+
+func (l *layout) beginsAs(path string, s sdk.Stream) bool {
+	in, err := content.Open(path, path)
+	if err != nil {
+		return false
+	}
+	defer in.Close()
+	head, _, _ := readHead(in, l.headLines()) // a damaged one has another hash
+	return hashOf(head) == headOf(s)
 }

@@ -37,8 +37,10 @@ func (k *pins) pin(p *place, f *os.File) {
 // sample is how many pins are compared to find an old one.
 const sample = 32
 
+func (k *pins) hasRoom() bool { return len(k.inPlace)+len(k.departed) < k.most }
+
 func (k *pins) makeRoom(p *place) bool {
-	if len(k.inPlace)+len(k.departed) < k.most {
+	if k.hasRoom() {
 		return true
 	}
 	oldest, n := p, 0

@@ -136,23 +136,24 @@ func (s *scanner) left(name string, f *file) {
 }
 
 // seek finds a file by its inode, or gives it up.
-func (s *scanner) seek(name string, f *file) {
+func (s *scanner) seek(name string, f *file) (unread bool) {
 	if path, now, ok := s.find(f); ok {
 		s.table.elsewhere(f, path, now)
 		s.log.Info("a file was renamed; it is read to its end", "file", name, "now", path)
-		return
+		return false
 	}
-	s.lose(name, f)
+	return s.lose(name, f)
 }
 
 // lose gives a file up, and says what was not read of it.
-func (s *scanner) lose(name string, f *file) {
+func (s *scanner) lose(name string, f *file) (unread bool) {
 	next := s.table.lose(f)
 	if left := f.seen.size - next; left > 0 && !content.Compressed(f.as) {
 		s.log.Warn("a file was taken away, replaced or cut before it was read to its end", "file", name, "position", next, "bytes_not_read", left)
-		return
+		return true
 	}
 	s.log.Info("a file is no longer there, or is another one now", "file", name, "position", next)
+	return false
 }
 
 // find looks for a file under another name, wherever rotation may have put it.

@@ -45,7 +45,8 @@ func (s *scanner) trailOf(p *place) *trail {
 func (s *scanner) followTrails() {
 	dirs := listings{}
 	for _, p := range s.recut {
-		s.takeUp(p, p.trail.advance(s.rotationsOf(s.root.join(p.name), dirs)))
+		files, unread := s.steadyFiles(p, dirs)
+		s.takeUp(p, files, unread)
 		if p.file != nil {
 			p.trail = nil
 		}
@@ -53,60 +54,26 @@ func (s *scanner) followTrails() {
 	s.recut = nil
 }
 
-// takeUp has a log's copies read, and names those that cannot be resumed or told apart.
-func (s *scanner) takeUp(p *place, newestFirst []rotation) {
-	files, unread := s.filesIn(p, newestFirst)
-	heads := map[string]int{p.trail.head: 1}
-	for _, f := range files {
-		heads[headOf(f.stream)]++
-	}
-	for _, f := range files {
-		if heads[headOf(f.stream)] > 1 || !s.table.addCopy(f) {
-			unread = append(unread, f.path)
+// maxListings bounds the attempts to see a log's copies while rotation renames them.
+const maxListings = 5
+
+// steadyFiles advances a log's trail by the copies that two listings agree on.
+func (s *scanner) steadyFiles(p *place, dirs listings) (files []*file, unread []string) {
+	path, before := s.root.join(p.name), *p.trail
+	copies := p.trail.advance(s.rotationsOf(path, dirs))
+	for tries := 1; len(copies) > 0; tries++ {
+		files, unread = s.filesIn(p, copies)
+		again := before
+		now := again.advance(s.rotationsOf(path, listings{}))
+		if tries == maxListings || slices.EqualFunc(copies, now, rotation.liesWhere) {
+			return files, unread
 		}
+		copies, *p.trail = now, again
 	}
-	s.warnOfUnread(p.name, unread)
+	return nil, nil
 }
 
-// filesIn returns the contents that a log had before the one that is identified, oldest first.
-func (s *scanner) filesIn(p *place, newestFirst []rotation) (files []*file, unread []string) {
-	for _, c := range slices.Backward(newestFirst) {
-		switch f := s.fileIn(p, c); {
-		case f == nil:
-			unread = append(unread, c.path)
-		case p.file != nil && f.stream == p.file.stream && !s.holds(s.root.join(p.name), p.file):
-			return files, unread // it was cut once more just now, which leaves a trail of its own
-		default:
-			files = append(files, f)
-		}
-	}
-	return files, unread
-}
-
-// fileIn is nil unless c is a plain file that was made after the log, and so never was the log.
-func (s *scanner) fileIn(p *place, c rotation) *file {
-	log, logErr := originAt(s.root.join(p.name))
-	own, ownErr := originAt(c.path)
-	asItself := s.stream(p.name, s.rotatedAs(p.name, c))
-	unmoved := logErr == nil && ownErr == nil && log.inode == p.seen.inode && asItself.Incarnation == own.incarnation(headOf(asItself)) && own.inode == c.inode
-	if !unmoved || own.born <= log.born {
-		return nil
-	}
-	return restOf(s.stream(p.name, log.incarnation(headOf(asItself))), p.name, c, asItself.Incarnation)
-}
-
-// addCopy has a copy read before its log; false: another file is read as its stream.
-func (t *table) addCopy(f *file) (added bool) {
-	t.locked(func() {
-		if added = t.streams[f.stream] == nil; added {
-			t.streams[f.stream] = f
-			t.outlived(f)
-			t.wait(f)
-			t.limitWait(f.as, cutPatience)
-		}
-	})
-	return added
-}
+func (r rotation) liesWhere(o rotation) bool { return r.path == o.path && r.inode == o.inode }
 
 // abandonTrail names the copies of a log that has left its name after it was cut.
 func (s *scanner) abandonTrail(p *place) {

@@ -91,6 +91,8 @@ func TestACutInTheMiddleOfALookIsRead(t *testing.T) {
 func TestALogDoesNotWaitLongForTheCopiesOfFurtherCuts(t *testing.T) {
 	scene(t, "its next copy may be compressed", func(t *testing.T, h *host, dir string) {
 		release := stallRotations(h)
+		stall := h.tune
+		h.tune = func(s *Source) { stall(s); s.mostPins = 0 } // so the copy is opened at its turn
 		l := stalled(t, h, dir)
 		h.grant(1 << 40)
 		l.play("CWCW")
@@ -126,6 +128,7 @@ func TestCopiesThatCannotBeReadAreNamed(t *testing.T) {
 		"an empty one is":         {[]string{"two\n", gz(t, ""), "one\n"}, "two", ""},
 		"two begin alike":         {[]string{"top\nsix\n", "top\nten\n", "two\n", "one\n"}, "two", "12"},
 		"one begins like the log": {[]string{"new\nsix\n", "two\n", "one\n"}, "two", "1"},
+		"or is all that it has":   {[]string{"two\n", "new\n", "one\n"}, "two", "2"},
 		"or like the first":       {[]string{"two\n", "one\n", "one\nsix\n"}, "two", "3"},
 		"the first is gone":       {[]string{"six\n", "two\n"}, "two six", ""},
 	} {
@@ -218,4 +221,90 @@ func TestACopyOfAFurtherCutThatIsNotWhatTheSinkHas(t *testing.T) {
 			t.Errorf("it is not named:\n%s", h.said())
 		}
 	})
+}
+
+// compress replaces a rotation by its archive, as logrotate does.
+func compress(t *testing.T, dir, name string) {
+	text, err := os.ReadFile(dir + "/" + name)
+	must(t, err)
+	put(t, dir, name+".gz", gz(t, string(text)))
+	touch(t, dir, name+".gz", 0)
+	must(t, os.Remove(dir+"/"+name))
+}
+
+func TestACopyThatIsCompressedBeforeItsTurn(t *testing.T) {
+	for name, pins := range map[string]int{"is kept open": 10, "is named": 0} {
+		scene(t, name, func(t *testing.T, h *host, dir string) {
+			h.tune = func(s *Source) { s.mostPins = pins }
+			l := stalled(t, h, dir)
+			l.play("CWCWCWCW")
+			h.grant(1)
+			elapse(2 * time.Second) // an older copy waits for credit, and the newest for that
+			compress(t, dir, "a.log.1")
+			h.grant(1 << 40)
+			if pins == 0 {
+				l.lines = slices.Delete(l.lines, 3, 4)
+			}
+			if h.has(l.lines...); contains(h.said(), "rotated="+dir+"/a.log.1.gz") != (pins == 0) {
+				t.Errorf("want it named: %t\n%s", pins == 0, h.said())
+			}
+			if open := openBelow(dir); open != min(pins, 1) {
+				t.Errorf("%d files are open", open)
+			}
+		})
+	}
+}
+
+func TestACopyThatWasReadBeyond(t *testing.T) {
+	for name, c := range map[string]struct {
+		copy, now string
+		later     time.Duration
+		named     bool
+	}{
+		"of a busy log":             {"one\n", "new\n", 0, false},
+		"of one with a banner":      {"one\n", "one\n", 0, false},
+		"may be of a further cut":   {"one\nx\n", "one\n", time.Second, true},
+		"is not, if it goes as far": {"one\nsix\n", "one\n", 0, true},
+	} {
+		scene(t, name, func(t *testing.T, h *host, dir string) {
+			info, err := os.Stat(put(t, dir, "a.log", "one\ntwo\n"))
+			must(t, err)
+			h.open(dir, logs).has("one", "two")
+			must(t, os.Chtimes(put(t, dir, "a.log.1", c.copy), time.Time{}, info.ModTime().Add(c.later)))
+			put(t, dir, "a.log", c.now)
+			if h.has(strings.Fields("one two " + c.now)...); contains(h.said(), "a.log.1") != c.named {
+				t.Errorf("want it named: %t\n%s", c.named, h.said())
+			}
+		})
+	}
+}
+
+func TestACopyOfALogThatIsYetToBeCutIsNotNamed(t *testing.T) {
+	scene(t, "rotation is under way", func(t *testing.T, h *host, dir string) {
+		l := stalled(t, h, dir)
+		h.grant(1 << 40)
+		l.play("CW")
+		move(t, dir, "a.log.1", "a.log.2")
+		put(t, dir, "a.log.1", "line-1\n")
+		touch(t, dir, "a.log.1", 1<<32)
+		if h.has(l.lines...); contains(h.said(), "WARN") {
+			t.Error(h.said())
+		}
+	})
+}
+
+func TestCopiesThatAreRenamedAfterTheyWereListed(t *testing.T) {
+	dir := t.TempDir()
+	info, err := os.Stat(put(t, dir, "a.log", ""))
+	must(t, err)
+	l := &rotatedLog{t: t, dir: dir}
+	l.play("WCWC")
+	stale := listings{}
+	stale.after(dir, "")
+	l.play("WC")
+	set := &Settings{Path: dir, Pattern: "*.log", Format: "text"}
+	s := &scanner{reader: &reader{set: set, root: newRoot(set, os.ReadDir)}, layout: newLayout(set)}
+	if files, unread := s.steadyFiles(&place{name: "a.log", seen: seenAs(info), trail: &trail{}}, stale); len(files) != 3 || unread != nil {
+		t.Errorf("%d of 3 are read; named: %q", len(files), unread)
+	}
 }

@@ -123,11 +123,7 @@ func (s *scanner) once(ctx context.Context) error {
 	s.followTrails()
 	s.followDeparted()
 	s.inodes = map[string]map[uint64]string{} // they were lost after what was seen
-	for _, f := range s.table.takeLost() {
-		if s.table.isStray(f) { // a place may have found it since
-			s.seek(f.path, f)
-		}
-	}
+	s.seekLost()
 	s.table.recheck(time.Now(), s.set.QuietAfter)
 	if s.unfinished {
 		return nil
