@@ -26,14 +26,17 @@ func uncut(in *content.Reader, tn *turn) error {
 }
 
 // shrunk notes that a file has become shorter. Losing only what was not delivered
-// yet, such as half a line, is no cut.
-func (t *table) shrunk(f *file, size int64) {
+// yet, such as half a line, is no cut, or a hidden one.
+func (t *table) shrunk(f *file, size int64, identified time.Time) {
 	t.locked(func() {
 		delivered := f.witness.End
 		if delivered == 0 && !content.Compressed(f.as) { // the sink has no cursor yet
 			delivered = f.next
 		}
 		f.cut = f.cut || size < delivered
+		if f.shrankAfter.IsZero() && f.trail == nil {
+			f.shrankAfter = later(f.known.mtime, identified)
+		}
 		t.stopWaiting(f.as)
 	})
 }
@@ -42,7 +45,10 @@ func (t *table) shrunk(f *file, size int64) {
 // only the sink remembers how often a file was cut.
 func (p *pass) beginAnew(tn *turn, copies *trail) {
 	p.warnOfCopies(tn, copies)
-	p.table.locked(func() { tn.file.gapped, tn.file.trail = tn.file.run == tn.run, copies })
+	p.table.locked(func() {
+		f := tn.file
+		f.gapped, f.trail, f.shrankAfter = f.run == tn.run, copies, time.Time{}
+	})
 	p.events.Gap(sdk.Gap{Stream: tn.name, Run: tn.run, Wanted: p.out.next(), Cause: sdk.GapBegunAnew, Reason: "file " + tn.path + " was cut and written again"})
 }
 

@@ -3,6 +3,7 @@ package source
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/twg-io/twg/plugins/file-source/content"
 	"github.com/twg-io/twg/sdk"
@@ -60,6 +61,18 @@ func (r *reader) hiddenCuts(d doubt) []string {
 		return nil
 	}
 	return slices.DeleteFunc(d.twins, func(path string) bool { return !fits(path, d.witness) })
+}
+
+// warnOfHiddenCuts does the same for a log that was seen to shrink, and still has all that was delivered.
+func (p *pass) warnOfHiddenCuts(tn *turn) {
+	if tn.shrankAfter.IsZero() {
+		return
+	}
+	p.table.locked(func() { tn.file.shrankAfter = time.Time{} })
+	copies := copiesSince(tn.shrankAfter.Add(1), p.rotationsOf(tn.path, listings{}))
+	p.warnOfUnread(tn.file.as, pathsOf(slices.DeleteFunc(copies, func(c rotation) bool {
+		return !p.layout.beginsAs(c.path, tn.file.stream) || beginsWith(tn.path, c)
+	})))
 }
 
 func fits(path string, w content.Witness) bool {

@@ -39,7 +39,7 @@ func (t *table) strayed(tn *turn, copies *trail) {
 		f := tn.file
 		f.strayed = f.pin == tn.pin
 		if copies != nil {
-			f.lastCopy = &copies.last
+			f.lastCopy, f.shrankAfter = &copies.last, time.Time{}
 		}
 		if f.strayed && f.last && f.pin == nil {
 			t.lost = append(t.lost, f)

@@ -2,6 +2,7 @@ package source
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/twg-io/twg/plugins/file-source/content"
@@ -30,14 +31,18 @@ func (t *trail) advance(rotations []rotation) []rotation {
 // trailOf goes on where the file's reader has left off, if it has seen the cut.
 func (s *scanner) trailOf(p *place) *trail {
 	f := s.table.snapshot(p.file)
-	t := trail{head: headOf(f.stream), from: f.known.mtime}
+	t := trail{head: headOf(f.stream), from: later(f.known.mtime, p.identified)}
 	if f.lastCopy != nil {
 		t.last = *f.lastCopy
 	}
-	if t.from.Before(p.identified) {
-		t.from = p.identified
-	}
 	return &t
+}
+
+func later(a, b time.Time) time.Time {
+	if a.Before(b) {
+		return b
+	}
+	return a
 }
 
 // followTrails ends a look. The copies are listed after the logs' contents were identified,
@@ -77,9 +82,14 @@ func (r rotation) liesWhere(o rotation) bool { return r.path == o.path && r.inod
 
 // abandonTrail names the copies of a log that has left its name after it was cut.
 func (s *scanner) abandonTrail(p *place) {
-	if p.trail != nil {
-		copies := p.trail.advance(s.rotationsOf(s.root.join(p.name), listings{}))
-		s.warnOfUnread(p.name, pathsOf(slices.DeleteFunc(copies, func(c rotation) bool { return c.inode == p.seen.inode })))
+	if p.trail == nil {
+		return
+	}
+	copies := p.trail.advance(s.rotationsOf(s.root.join(p.name), listings{}))
+	if paths := pathsOf(slices.DeleteFunc(copies, func(c rotation) bool { return c.inode == p.seen.inode })); len(paths) > 0 {
+		s.log.Warn("a log was cut and then renamed before it was read; restart twg to catch up from its copies, "+
+			"and give them names that the pattern matches only if the sink still lacks their lines",
+			"file", p.name, "count", len(paths), "rotated", strings.Join(paths[:min(len(paths), recentRotations)], ", "))
 	}
 }
 

@@ -201,10 +201,11 @@ func TestALogThatIsCutAndThenRenamedDuringAStall(t *testing.T) {
 		l := stalled(t, h, dir)
 		l.meanwhile("WCWCWRW")
 		h.grant(1 << 40)
-		h.has(slices.Delete(l.lines, 1, 3)...)
-		if want := fmt.Sprintf("rotated=\"%[1]s/a.log.2, %[1]s/a.log.3\"", dir); !contains(h.said(), want) {
+		h.has(slices.Delete(slices.Clone(l.lines), 1, 3)...)
+		if want := fmt.Sprintf("rotated=\"%[1]s/a.log.2, %[1]s/a.log.3\"", dir); !contains(h.said(), want) || !contains(h.said(), "restart twg") {
 			t.Errorf("want %s:\n%s", want, h.said())
 		}
+		l.play("-+")
 	})
 }
 
@@ -307,4 +308,28 @@ func TestCopiesThatAreRenamedAfterTheyWereListed(t *testing.T) {
 	if files, unread := s.steadyFiles(&place{name: "a.log", seen: seenAs(info), trail: &trail{}}, stale); len(files) != 3 || unread != nil {
 		t.Errorf("%d of 3 are read; named: %q", len(files), unread)
 	}
+}
+
+func TestCopiesBehindABannerAreNamedWhileTwgRuns(t *testing.T) {
+	scene(t, "the sink has only the banner", func(t *testing.T, h *host, dir string) {
+		put(t, dir, "a.log", "banner\n")
+		h.open(dir, logs+`,"readers":1`).has("banner")
+		h.grant(0)
+		put(t, dir, "busy.log", "busy\n")
+		h.has("banner")
+		l := &rotatedLog{t: t, h: h, dir: dir}
+		for range 2 {
+			l.meanwhile("W")
+			l.copyTruncate()
+			l.writeBanner("banner")
+			elapse(2 * time.Second)
+		}
+		h.grant(1 << 40)
+		h.has("banner", "busy")
+		l.write()
+		h.has("banner", "busy", "line-4")
+		if want := fmt.Sprintf("rotated=\"%[1]s/a.log.1, %[1]s/a.log.2\"", dir); strings.Count(h.said(), want) != 1 {
+			t.Errorf("want %s once:\n%s", want, h.said())
+		}
+	})
 }

@@ -16,7 +16,7 @@ func (s *scanner) see(name string, now seen) error {
 		p.since, p.tries = time.Now(), 0
 	}
 	if p.file != nil && now.size < p.seen.size {
-		s.table.shrunk(p.file, now.size)
+		s.table.shrunk(p.file, now.size, p.identified)
 	}
 	p.look, p.seen = s.look, now
 	switch {

@@ -171,6 +171,7 @@ func (p *pass) recognize(in *content.Reader, tn *turn) (int64, error) {
 		return 0, err
 	}
 	p.table.recognized(tn.file, seenAs(info))
+	p.warnOfHiddenCuts(tn)
 	if in.Compressed() {
 		return sdk.MaxPosition, nil
 	}

@@ -55,6 +55,8 @@ type file struct {
 	overlapsAt int64
 	// overtook: it had a turn before its elders were done. failed: its turn ends the source.
 	overtook, failed bool
+	// shrankAfter is when it was last known to be itself, if it was seen to shrink since.
+	shrankAfter time.Time
 	// trail is kept from when it began anew until its next turn.
 	trail *trail
 	// lastCopy is set once a turn has found another content in its place: the copy that was read, if any.

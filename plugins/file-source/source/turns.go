@@ -30,6 +30,7 @@ type turn struct {
 	pin                    *os.File
 	witness                content.Witness
 	modified               time.Time // when it was last known to be itself
+	shrankAfter            time.Time
 	last, gone, final, cut bool
 
 	cancel context.CancelFunc
@@ -39,7 +40,7 @@ type turn struct {
 func turnOf(f *file) *turn {
 	return &turn{
 		file: f, run: f.run, from: f.next, path: f.path, since: f.since, first: !f.caught,
-		name: f.name, copy: f.copy, pin: f.pin, witness: f.witness, modified: f.known.mtime, trail: f.trail,
+		name: f.name, copy: f.copy, pin: f.pin, witness: f.witness, modified: f.known.mtime, trail: f.trail, shrankAfter: f.shrankAfter,
 		last: f.last, gone: f.gone || f.placeholder, rotatedOf: f.rotatedOf, final: f.final, cut: f.cut, done: make(chan struct{}),
 	}
 }
