@@ -126,11 +126,6 @@ func (s *scanner) archivesOf(f *file, dirs listings) []string {
 }
 
 func (l *layout) beginsAs(path string, s sdk.Stream) bool {
-	in, err := content.Open(path, path)
-	if err != nil {
-		return false
-	}
-	defer in.Close()
-	head, _, _ := readHead(in, l.headLines()) // a damaged one has another hash
+	head, _ := headAt(path, l.headLines()) // a damaged one has another hash
 	return hashOf(head) == headOf(s)
 }

@@ -101,6 +101,17 @@ func readHead(in io.Reader, lines int) (head []byte, whole bool, err error) {
 	return head, true, nil
 }
 
+// headAt is readHead for a file that is expanded as its name says.
+func headAt(path string, lines int) ([]byte, error) {
+	in, err := content.Open(path, path)
+	if err != nil {
+		return nil, err
+	}
+	defer in.Close()
+	head, _, err := readHead(in, lines)
+	return head, err
+}
+
 // endOfLine is where the n'th line ends; 0: it does not.
 func endOfLine(b []byte, n int) int {
 	end := 0

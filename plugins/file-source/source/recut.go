@@ -4,8 +4,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/twg-io/twg/plugins/file-source/content"
 )
 
 // A log can be cut again before a reader has come to its first cut: the sink takes nothing, or
@@ -87,7 +85,7 @@ func (s *scanner) abandonTrail(p *place) {
 	}
 	copies := p.trail.advance(s.rotationsOf(s.root.join(p.name), listings{}))
 	if paths := pathsOf(slices.DeleteFunc(copies, func(c rotation) bool { return c.inode == p.seen.inode })); len(paths) > 0 {
-		s.log.Warn("a log was cut and then renamed before it was read; restart twg to catch up from its copies, "+
+		s.log.Warn("a log was cut and then renamed before it was read; once the sink has caught up, restart twg to read its copies, "+
 			"and give them names that the pattern matches only if the sink still lacks their lines",
 			"file", p.name, "count", len(paths), "rotated", strings.Join(paths[:min(len(paths), recentRotations)], ", "))
 	}
@@ -95,11 +93,6 @@ func (s *scanner) abandonTrail(p *place) {
 
 // holdsNothing reports whether c is an empty log that was compressed.
 func holdsNothing(c rotation) bool {
-	in, err := content.Open(c.path, c.path)
-	if err != nil {
-		return false
-	}
-	defer in.Close()
-	head, _, err := readHead(in, 1)
+	head, err := headAt(c.path, 1)
 	return err == nil && len(head) == 0
 }

@@ -107,8 +107,8 @@ func TestALogDoesNotWaitLongForTheCopiesOfFurtherCuts(t *testing.T) {
 func TestAnyCutsAndStallsGiveEveryLineOnce(t *testing.T) {
 	for seed := range uint64(40) {
 		scene(t, fmt.Sprint("seed ", seed), func(t *testing.T, h *host, dir string) {
-			rnd, l := rand.New(rand.NewPCG(seed, 6)), stalled(t, h, dir)
 			h.limits.FrameRecords = 1
+			rnd, l := rand.New(rand.NewPCG(seed, 6)), stalled(t, h, dir)
 			for range 8 {
 				l.meanwhile([]string{"W", "WC", "WCW", "WCWCW", "CWC", "-+", "-WC+"}[rnd.IntN(7)])
 				h.grant([]int64{0, 0, 1, 1 << 40}[rnd.IntN(4)])

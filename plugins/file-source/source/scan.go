@@ -53,7 +53,7 @@ type place struct {
 	warned bool       // that the pattern matches its rotations
 	// resumed: the rotations of this name were looked for.
 	resumed bool
-	// identified is the time that its file had when it was.
+	// identified is its file's modification time when that was identified.
 	identified time.Time
 	// trail is kept from a cut until the next content is identified.
 	trail *trail
