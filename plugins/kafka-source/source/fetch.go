@@ -16,8 +16,7 @@ import (
 type chunk struct {
 	parts []part
 	bytes int64
-	// throttled is when the broker's quota allows the next request, if it has said so.
-	throttled time.Time
+	outlook
 }
 
 // part is one run's piece of a chunk. next is the position behind it.
@@ -33,34 +32,35 @@ type part struct {
 // fetchFrom fetches from one broker what it leads, as long as ctx lives. One
 // fetch is under way while the last one is being sent.
 func (r *reader) fetchFrom(ctx context.Context, broker int32) {
-	for large := int64(r.set.FetchMaxBytes); ctx.Err() == nil; { // the first response may be anything
+	next := outlook{large: int64(r.set.FetchMaxBytes)} // the first response may be anything
+	for ctx.Err() == nil {
 		runs := r.nextRuns(ctx, broker)
 		if runs == nil {
 			return
 		}
-		var throttled time.Time
-		large, throttled = r.fetchOnce(ctx, broker, runs, large)
+		paced := time.Now().Add(r.set.pace(len(runs)))
+		next = r.fetchOnce(ctx, broker, runs, next.large)
 		r.expireRoutes(runs)
 		r.table.release(runs)
-		r.awaitQuota(ctx, broker, throttled)
+		r.rest(ctx, broker, next, paced)
 	}
 }
 
 // fetchOnce fetches and hands over. A broker sends its first batch whole, whatever was
-// asked for. large is the size of such a response, or 0: requests that expect another
-// take turns, and are answered at once so that a quiet broker cannot keep its turn.
-func (r *reader) fetchOnce(ctx context.Context, broker int32, runs []*run, large int64) (nextLarge int64, throttled time.Time) {
+// asked for. Requests that expect such a large response take turns, and are answered
+// at once so that a quiet broker cannot keep its turn.
+func (r *reader) fetchOnce(ctx context.Context, broker int32, runs []*run, large int64) outlook {
 	wait := r.set.FetchMaxWait
 	if large > 0 {
 		if r.large.Acquire(ctx, large) != nil {
-			return 0, throttled
+			return outlook{}
 		}
 		defer r.large.Release(large)
 		wait = 0
 	}
 	credit, err := r.events.WaitCredit(ctx)
 	if err != nil || ctx.Err() != nil {
-		return 0, throttled
+		return outlook{}
 	}
 	asked := r.requestBytes(credit)
 	c, err := r.fetch(ctx, broker, runs, asked, wait)
@@ -70,21 +70,9 @@ func (r *reader) fetchOnce(ctx context.Context, broker int32, runs []*run, large
 		r.handOver(ctx, c)
 	}
 	if c.bytes > asked {
-		nextLarge = min(c.bytes, r.set.prefetch()/2) // one slow broker must not have all turns
+		c.large = min(c.bytes, r.set.prefetch()/2) // one slow broker must not have all turns
 	}
-	return nextLarge, c.throttled
-}
-
-// awaitQuota sits out a throttle. The client would do that too, but in front of all other
-// requests to the broker, such as heartbeats and commits.
-func (r *reader) awaitQuota(ctx context.Context, broker int32, until time.Time) {
-	if !until.After(time.Now()) {
-		return
-	}
-	s := subject{waitQuota, partition{num: broker}}
-	defer r.waits.end(s)
-	r.waits.note(s, wait{until: until, reason: fmt.Sprintf("broker %d throttles this client; raise its quota (consumer_byte_rate)", broker)})
-	pause(ctx, time.Until(until))
+	return c.outlook
 }
 
 // nextRuns waits for runs that the broker leads; nil: ctx has ended.

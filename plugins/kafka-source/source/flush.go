@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/twg-io/twg/internal/faultpoint"
 	"github.com/twg-io/twg/sdk"
@@ -34,7 +35,9 @@ func (s *sender) flush(ctx context.Context) error {
 		return err
 	}
 	faultpoint.Hit("send")
-	return s.events.Batch(ctx, b)
+	err = s.events.Batch(ctx, b)
+	s.sentAt = time.Now()
+	return err
 }
 
 func (s *sender) reset() {

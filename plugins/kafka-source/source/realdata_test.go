@@ -278,3 +278,8 @@ func TestRealQuietBrokersHoldUpNoOther(t *testing.T) {
 	b.create(2, "t", nil) // Kafka gives each broker one
 	b.readsEachInTurn(2)
 }
+
+func TestRealResponsesTellWhetherThereIsMore(t *testing.T) {
+	t.Parallel()
+	realBroker(t).tellsWhetherThereIsMore()
+}

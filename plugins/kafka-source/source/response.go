@@ -14,7 +14,8 @@ import (
 
 // readResponse sorts a Fetch response by runs and notes where each goes on.
 func (r *reader) readResponse(ctx context.Context, resp *kmsg.FetchResponse, runs []*run) chunk {
-	c := chunk{throttled: time.Now().Add(time.Duration(resp.ThrottleMillis) * time.Millisecond)}
+	var c chunk
+	c.throttled = time.Now().Add(time.Duration(resp.ThrottleMillis) * time.Millisecond)
 	total := 0
 	byTopic := make(map[partition]*kmsg.FetchResponseTopicPartition)
 	for i := range resp.Topics {
@@ -40,6 +41,7 @@ func (r *reader) readResponse(ctx context.Context, resp *kmsg.FetchResponse, run
 		if got, ok := r.readPartition(ctx, x, p, resp.Version, total); ok {
 			c.parts = append(c.parts, got)
 		}
+		c.more = c.more || p.LastStableOffset > x.next
 	}
 	c.bytes = int64(total)
 	r.table.served(c.parts)

@@ -9,7 +9,7 @@ import (
 	"github.com/twg-io/twg/sdk/frame"
 )
 
-// linger is how long rows wait for more rows to travel with.
+// linger is how long after one frame the next waits for more rows to travel with.
 const linger = 4 * time.Millisecond
 
 // sender turns chunks into batches, in the order in which they come. One
@@ -32,6 +32,7 @@ type sender struct {
 	runs    []*run // of spans
 	cursors []sdk.Cursor
 	bytes   int // about what the builder holds
+	sentAt  time.Time
 	buffers buffers
 }
 
@@ -50,20 +51,13 @@ func (s *sender) run(ctx context.Context, chunks <-chan chunk) {
 	}
 }
 
-// next waits for a chunk. What is built already is sent if none comes soon.
+// next waits for a chunk, and meanwhile sends what is built once that is due.
 func (s *sender) next(ctx context.Context, chunks <-chan chunk) (chunk, error) {
-	var waited <-chan time.Time
-	if len(s.spans) > 0 {
-		t := time.NewTimer(linger)
-		defer t.Stop()
-		waited = t.C
-	}
-	for {
+	for due := s.due(); ; due = nil {
 		select {
 		case c := <-chunks:
 			return c, nil
-		case <-waited:
-			waited = nil
+		case <-due:
 			if err := s.flush(ctx); err != nil {
 				return chunk{}, err
 			}
@@ -71,6 +65,15 @@ func (s *sender) next(ctx context.Context, chunks <-chan chunk) (chunk, error) {
 			return chunk{}, ctx.Err()
 		}
 	}
+}
+
+// due counts from the last frame, so that rows after a pause go at once, and a
+// steady trickle cannot put theirs off.
+func (s *sender) due() <-chan time.Time {
+	if len(s.spans) == 0 {
+		return nil
+	}
+	return time.After(time.Until(s.sentAt.Add(linger)))
 }
 
 func (s *sender) chunk(ctx context.Context, c chunk) error {
