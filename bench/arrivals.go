@@ -21,8 +21,8 @@ type schedule struct {
 }
 
 func timeArrivals(ctx context.Context, f *feed, d *database, rate float64) (ms []float64, err error) {
-	f.sendUpTo(ctx, partitions)
-	ceilings, err := awaitStreams(ctx, d.conn)
+	f.sendUpTo(ctx, f.partitions)
+	ceilings, err := awaitStreams(ctx, d.conn, f.partitions)
 	if err != nil {
 		return nil, err
 	}
@@ -37,12 +37,12 @@ func timeArrivals(ctx context.Context, f *feed, d *database, rate float64) (ms [
 	return ms, err
 }
 
-// awaitStreams waits for a row of every partition, and returns the greatest record
+// awaitStreams waits for a row of each of n partitions, and returns the greatest record
 // id that each can have.
-func awaitStreams(ctx context.Context, conn *pgx.Conn) (ceilings []string, err error) {
+func awaitStreams(ctx context.Context, conn *pgx.Conn, n int64) (ceilings []string, err error) {
 	const query = `select array_agg(rpad(left(_twg_record_id::text, 4), 32, 'f') order by partition) from ` + tableName
 	for ; ctx.Err() == nil; time.Sleep(50 * time.Millisecond) {
-		if err = conn.QueryRow(ctx, query).Scan(&ceilings); err == nil && len(ceilings) == partitions {
+		if err = conn.QueryRow(ctx, query).Scan(&ceilings); err == nil && int64(len(ceilings)) == n {
 			return ceilings, nil
 		}
 	}
@@ -50,8 +50,8 @@ func awaitStreams(ctx context.Context, conn *pgx.Conn) (ceilings []string, err e
 }
 
 func (s schedule) produce(ctx context.Context, f *feed) error {
-	for ; f.sent < partitions+s.records && ctx.Err() == nil; time.Sleep(time.Millisecond) {
-		f.sendUpTo(ctx, partitions+min(s.records, 1+int64(time.Since(s.start).Seconds()*s.rate)))
+	for ; f.sent < f.partitions+s.records && ctx.Err() == nil; time.Sleep(time.Millisecond) {
+		f.sendUpTo(ctx, f.partitions+min(s.records, 1+int64(time.Since(s.start).Seconds()*s.rate)))
 	}
 	return f.flush(ctx)
 }
@@ -63,15 +63,16 @@ const newestPositions = `select array_agg((select position from ` + tableName + 
 	from unnest($1::text[]) with ordinality as streams(top, n)`
 
 func (s schedule) observe(ctx context.Context, conn *pgx.Conn, ceilings []string) (ms []float64, err error) {
-	var seen, newest [partitions]int64
+	n := int64(len(ceilings))
+	seen, newest := make([]int64, n), make([]int64, n)
 	for ; int64(len(ms)) < s.records; time.Sleep(arrivalPoll) {
 		if err := conn.QueryRow(ctx, newestPositions, ceilings).Scan(&newest); err != nil {
 			return nil, fmt.Errorf("look for new rows: %w", err)
 		}
 		now := time.Since(s.start).Seconds()
-		for p := range int64(partitions) {
+		for p := range n {
 			for ; seen[p] < newest[p]; seen[p]++ {
-				ms = append(ms, 1000*(now-float64(seen[p]*partitions+p)/s.rate))
+				ms = append(ms, 1000*(now-float64(seen[p]*n+p)/s.rate))
 			}
 		}
 	}

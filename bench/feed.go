@@ -20,14 +20,15 @@ type feed struct {
 	failure    kgo.FirstErrPromise
 }
 
-func (h *harness) newFeed(ctx context.Context, partitions int64, records []kgo.Record) (*feed, error) {
+// newFeed creates a topic whose last partitions stay idle.
+func (h *harness) newFeed(ctx context.Context, partitions, idle int64, records []kgo.Record) (*feed, error) {
 	client, err := kgo.NewClient(kgo.SeedBrokers(h.address), kgo.RecordPartitioner(kgo.ManualPartitioner()),
 		kgo.ProducerBatchCompression(kgo.NoCompression()), kgo.ProducerBatchMaxBytes(256<<10), kgo.ProducerLinger(0))
 	if err != nil {
 		return nil, err
 	}
 	f := &feed{client: client, topic: fmt.Sprintf("feed-%d", h.runs), partitions: partitions, records: records}
-	if _, err := kadm.NewClient(client).CreateTopic(ctx, int32(partitions), 1, nil, f.topic); err != nil {
+	if _, err := kadm.NewClient(client).CreateTopic(ctx, int32(partitions+idle), 1, nil, f.topic); err != nil {
 		client.Close()
 		return nil, fmt.Errorf("create topic %s: %w", f.topic, err)
 	}

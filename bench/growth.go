@@ -45,7 +45,7 @@ func (h *harness) growthPair(ctx context.Context, c benchCase, swap bool) (sampl
 }
 
 func (h *harness) runWorkload(ctx context.Context, c benchCase, w workload, records int64) (outcome, error) {
-	f, err := h.newFeed(ctx, partitions*w.partitions, joinValues(makeRecords(1), int(w.size)))
+	f, err := h.newFeed(ctx, partitions*w.partitions, 0, joinValues(makeRecords(1), int(w.size)))
 	if err != nil {
 		return outcome{}, err
 	}

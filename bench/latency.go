@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -13,8 +14,24 @@ import (
 const (
 	latencyRow  = "latency"
 	latencySpan = 5 * time.Second
-	atTrickle   = " at 100 records/s"
-	atHalfRate  = " at half the full rate"
+)
+
+// traffic is records at a steady rate, over some of a topic's partitions.
+type traffic struct {
+	name       string
+	rate       float64 // records/s; 0: half the full rate
+	busy, idle int64
+	p99        float64 // the target, in milliseconds
+}
+
+var (
+	trickle     = traffic{" at 100 records/s", 100, partitions, 0, 100}
+	besideIdle  = traffic{" at 100 records/s, beside 2,000 idle partitions", 100, partitions, 2000, 100}
+	allTraffics = []traffic{
+		trickle, besideIdle,
+		{" at 1,000 records/s in one partition", 1000, 1, 0, 100},
+		{" at half the full rate", 0, partitions, 0, 1000},
+	}
 )
 
 func (h *harness) latencyPair(ctx context.Context, c benchCase, _ bool) (sample, error) {
@@ -23,60 +40,79 @@ func (h *harness) latencyPair(ctx context.Context, c benchCase, _ bool) (sample,
 		return nil, err
 	}
 	s := sample{"full rate": full.rowsPerSecond}
-	for name, rate := range map[string]float64{atTrickle: 100, atHalfRate: full.rowsPerSecond / 2} {
-		ms, err := h.latencies(ctx, c, rate)
-		if err != nil {
-			return nil, fmt.Errorf("latency%s: %w", name, err)
+	for _, load := range allTraffics {
+		load.rate = cmp.Or(load.rate, full.rowsPerSecond/2)
+		if err := h.measureLatency(ctx, c, load, s); err != nil {
+			return nil, fmt.Errorf("latency%s: %w", load.name, err)
 		}
-		slices.Sort(ms)
-		s["p50"+name], s["p99"+name] = ms[len(ms)/2], ms[len(ms)*99/100]
 	}
 	return s, nil
 }
 
-// latencies runs twg beside a steady producer, and returns milliseconds for each record.
-func (h *harness) latencies(ctx context.Context, c benchCase, rate float64) (ms []float64, err error) {
+func (h *harness) measureLatency(ctx context.Context, c benchCase, load traffic, into sample) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
-	f, err := h.newFeed(ctx, partitions, makeRecords(1))
+	f, err := h.newFeed(ctx, load.busy, load.idle, makeRecords(1))
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer f.close(ctx)
 	t, err := h.prepare(ctx, twg, h.place(c), f.topic)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer os.RemoveAll(t.dir)
-	g, running := errgroup.WithContext(ctx)
-	stop := make(chan struct{})
-	g.Go(func() error { return h.runUntil(running, t, stop) })
-	g.Go(func() (err error) {
-		defer close(stop)
-		ms, err = timeArrivals(running, f, h.database, rate)
-		return err
-	})
-	if err := g.Wait(); err != nil {
-		return nil, err
-	}
-	return ms, f.verify(ctx, h.database)
-}
-
-func (h *harness) runUntil(ctx context.Context, t task, stop <-chan struct{}) error {
-	cmd, err := twg.command(ctx, t)
+	ms, cores, err := h.follow(ctx, t, f, load.rate)
 	if err != nil {
 		return err
 	}
+	slices.Sort(ms)
+	into["p50"+load.name], into["p99"+load.name], into["CPU"+load.name] = ms[len(ms)/2], ms[len(ms)*99/100], cores
+	return f.verify(ctx, h.database)
+}
+
+// follow runs twg beside a steady producer. It returns milliseconds for each record,
+// and how many cores twg's processes kept busy.
+func (h *harness) follow(ctx context.Context, t task, f *feed, rate float64) (ms []float64, cores float64, err error) {
+	var watch *sampler
+	var end time.Time
+	g, running := errgroup.WithContext(ctx)
+	stop := make(chan struct{})
+	g.Go(func() (err error) {
+		watch, err = h.runUntil(running, t, stop)
+		return err
+	})
+	g.Go(func() (err error) {
+		defer close(stop)
+		ms, err = timeArrivals(running, f, h.database, rate)
+		end = time.Now()
+		return err
+	})
+	if err := g.Wait(); err != nil {
+		return nil, 0, err
+	}
+	for _, role := range []string{roleHost, roleSource, roleSink} {
+		cores += watch.cpuSeconds(role, end.Add(-latencySpan), end) / latencySpan.Seconds()
+	}
+	return ms, cores, nil
+}
+
+func (h *harness) runUntil(ctx context.Context, t task, stop <-chan struct{}) (*sampler, error) {
+	cmd, err := twg.command(ctx, t)
+	if err != nil {
+		return nil, err
+	}
 	cmd.Args = slices.DeleteFunc(cmd.Args, func(arg string) bool { return arg == "--until-caught-up" })
-	_, _, err = h.watch(cmd, roleHost, stop)
-	return err
+	_, watch, err := h.watch(cmd, roleHost, stop)
+	return watch, err
 }
 
 func concludeLatency(s *scenario) {
 	s.show("rows/s", "full rate")
-	s.show("ms", "p50"+atTrickle, "p50"+atHalfRate)
-	s.judge(
-		atMost("p99"+atTrickle, s.median("p99"+atTrickle), 100, "ms"),
-		atMost("p99"+atHalfRate, s.median("p99"+atHalfRate), 1000, "ms"),
-	)
+	for _, load := range allTraffics {
+		s.show("ms", "p50"+load.name)
+		s.show("cores", "CPU"+load.name)
+		s.judge(atMost("p99"+load.name, s.median("p99"+load.name), load.p99, "ms"))
+	}
+	s.judge(atMost("CPU beside the idle partitions", s.ratio("CPU"+besideIdle.name, "CPU"+trickle.name), 2, "times that without"))
 }
