@@ -99,7 +99,7 @@ func copiesSince(modified time.Time, rotations []rotation) []rotation {
 // warnOfCopies names what further cuts have left, where the scanner does not take it up.
 func (p *pass) warnOfCopies(tn *turn, copies *trail) {
 	if copies != nil && p.isInPlace(tn) {
-		p.warnOfUnread(tn.file.as, pathsOf(copies.advance(p.rotationsOf(tn.path, listings{}))))
+		p.warnOfUnread(tn.file.as, pathsOf(copies.advance(p.rotationsOf(tn.path, p.dirs))))
 	}
 }
 
@@ -107,7 +107,7 @@ func (p *pass) warnOfCopies(tn *turn, copies *trail) {
 // It chooses one without opening it if there is nothing more in it.
 func (p *pass) findCopy(ctx context.Context, tn *turn) (in *content.Reader, chosen rotation) {
 	var alike []rotation
-	found := copiesSince(tn.modified, p.rotationsOf(tn.path, listings{}))
+	found := copiesSince(tn.modified, p.rotationsOf(tn.path, p.dirs))
 	for _, c := range found[:min(len(found), recentRotations)] {
 		if other := p.openCopy(ctx, tn, c); in == nil && other != nil {
 			in, chosen = other, c

@@ -56,22 +56,11 @@ func (r rotation) number() int {
 	return -1
 }
 
-// listings caches the entries of directories.
-type listings map[string][]os.DirEntry
-
-// after returns the entries of a directory from a name on.
-func (l listings) after(dir, name string) []os.DirEntry {
-	if _, ok := l[dir]; !ok {
-		l[dir], _ = os.ReadDir(dir) // if it cannot be read, nothing is found there
-	}
-	i, _ := slices.BinarySearchFunc(l[dir], name, func(e os.DirEntry, name string) int { return strings.Compare(e.Name(), name) })
-	return l[dir][i:]
-}
-
 // named returns the files of a directory that have a log's name, with or without
 // a rotation's suffix.
-func (l listings) named(dir, name string) (found []rotation) {
-	for _, e := range l.after(dir, name) {
+func named(entries []os.DirEntry, dir, name string) (found []rotation) {
+	first, _ := slices.BinarySearchFunc(entries, name, func(e os.DirEntry, name string) int { return strings.Compare(e.Name(), name) })
+	for _, e := range entries[first:] {
 		suffix, ok := strings.CutPrefix(e.Name(), name)
 		if !ok {
 			break
@@ -89,10 +78,10 @@ func (l listings) named(dir, name string) (found []rotation) {
 
 // rotationsOf returns a file's rotations, the one written last first. It leaves out
 // those that the pattern matches: they are read anyway.
-func (r *reader) rotationsOf(path string, dirs listings) (found []rotation) {
+func (r *reader) rotationsOf(path string, dirs lister) (found []rotation) {
 	path = filepath.Clean(behindLink(path))
 	for _, dir := range r.rotationDirs(path) {
-		found = append(found, dirs.named(dir, filepath.Base(path))...)
+		found = append(found, named(dirs.list(dir), dir, filepath.Base(path))...)
 	}
 	found = slices.DeleteFunc(found, func(o rotation) bool { return o.path == path || r.root.matches(o.path) })
 	slices.SortStableFunc(found, func(a, b rotation) int { return b.mtime.Compare(a.mtime) })

@@ -115,6 +115,7 @@ func (r *reader) pause(ctx context.Context, d time.Duration) bool {
 func (s *scanner) once(ctx context.Context) error {
 	defer func() { s.table.traced(s.untraced()) }()
 	s.look++
+	s.dirs.expire()
 	s.inodes = map[string]map[uint64]string{}
 	s.count, s.unfinished, s.oddity = 0, false, nil
 	if err := s.list(ctx); err != nil {
