@@ -103,7 +103,7 @@ func (h *harness) compile(ctx context.Context) error {
 	if o.has(zerobusRow) {
 		wanted = append(wanted, zerobusProgram)
 	}
-	if o.has(manyFilesRow) || o.has(rebuildFilesRow) {
+	if o.has(manyFilesRow) || o.has(rebuildFilesRow) || o.has(rotationRow) {
 		wanted = append(wanted, fileSourceProgram)
 	}
 	if err := o.tree().compile(ctx, o.profile, wanted...); err != nil {

@@ -75,6 +75,16 @@ func (d *database) fresh(ctx context.Context, name string) (*database, error) {
 	return &database{server: d.server, name: name, conn: conn}, nil
 }
 
+// holdsEachOnce checks that the table has n rows, which differ in the columns.
+func (d *database) holdsEachOnce(ctx context.Context, columns string, n int64) error {
+	var rows, different int64
+	err := d.conn.QueryRow(ctx, "select count(*), count(distinct ("+columns+")) from "+tableName).Scan(&rows, &different)
+	if err == nil && (rows != n || different != n) {
+		return fmt.Errorf("wrong result: the table holds %d rows for %d of %d records", rows, different, n)
+	}
+	return err
+}
+
 // rawTable is a table of the database. twg writes it with its defaults, the
 // yardstick through one connection.
 type rawTable struct{ database *database }

@@ -53,10 +53,5 @@ func (f *feed) close(ctx context.Context) {
 
 // verify checks that the table has each record once.
 func (f *feed) verify(ctx context.Context, d *database) error {
-	var rows, different int64
-	err := d.conn.QueryRow(ctx, "select count(*), count(distinct position * $1 + partition) from "+tableName, f.partitions).Scan(&rows, &different)
-	if err == nil && (rows != f.sent || different != f.sent) {
-		return fmt.Errorf("wrong result: the table holds %d rows for %d of %d records", rows, different, f.sent)
-	}
-	return err
+	return d.holdsEachOnce(ctx, "partition, position", f.sent)
 }

@@ -91,10 +91,7 @@ func (h *harness) follow(ctx context.Context, t task, f *feed, rate float64) (ms
 	if err := g.Wait(); err != nil {
 		return nil, 0, err
 	}
-	for _, role := range []string{roleHost, roleSource, roleSink} {
-		cores += watch.cpuSeconds(role, end.Add(-latencySpan), end) / latencySpan.Seconds()
-	}
-	return ms, cores, nil
+	return ms, watch.twgSeconds(end.Add(-latencySpan), end) / latencySpan.Seconds(), nil
 }
 
 func (h *harness) runUntil(ctx context.Context, t task, stop <-chan struct{}) (*sampler, error) {

@@ -141,12 +141,8 @@ func (h *harness) fillAlone(ctx context.Context, t task, gate string) error {
 
 // verifyLogs checks that both sinks have each line once.
 func (h *harness) verifyLogs(ctx context.Context, t task, lines int64) error {
-	var rows, different int64
-	if err := h.database.conn.QueryRow(ctx, "select count(*), count(distinct (topic, position)) from "+tableName).Scan(&rows, &different); err != nil {
+	if err := h.database.holdsEachOnce(ctx, "topic, position", lines); err != nil {
 		return err
-	}
-	if rows != lines || different != lines {
-		return fmt.Errorf("wrong result: the table holds %d rows for %d of %d lines", rows, different, lines)
 	}
 	rows, different, err := countRows(lakeDir(t, "lake"))
 	if err == nil && (rows != lines || different != lines) {

@@ -47,6 +47,7 @@ var allCases = []benchCase{
 	{growthRow, "plain", "none", postgresSink, growthRow},
 	{manyFilesRow, "plain", "none", postgresSink, manyFilesRow},
 	{rebuildFilesRow, "plain", "none", postgresSink, rebuildFilesRow},
+	{rotationRow, "plain", "none", postgresSink, rotationRow},
 	{rawFirstRow, "plain", "none", postgresSink, rawFirstRow},
 	{deadRow, "plain", "none", postgresSink, deadRow},
 	{recoveryRow, "plain", "none", postgresSink, recoveryRow},

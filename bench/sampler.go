@@ -148,6 +148,11 @@ func (s *sampler) cpuSeconds(role string, from, to time.Time) float64 {
 	return sum
 }
 
+// twgSeconds is the CPU of the host and its plugins.
+func (s *sampler) twgSeconds(from, to time.Time) float64 {
+	return s.cpuSeconds(roleHost, from, to) + s.cpuSeconds(roleSource, from, to) + s.cpuSeconds(roleSink, from, to)
+}
+
 // peakBytes is the highest resident memory of one process of role.
 func (s *sampler) peakBytes(role string) int64 {
 	var peak int64

@@ -88,6 +88,8 @@ func (h *harness) measureScenario(ctx context.Context, c benchCase) (scenario, e
 		run, conclude = h.growthPair, concludeGrowth
 	case manyFilesRow, rebuildFilesRow:
 		run, conclude = h.manyFilesPair, concludeManyFiles
+	case rotationRow:
+		run, conclude = h.rotationPair, concludeRotation
 	case flowRow:
 		run, conclude = h.flowPair, concludeFlow
 	case zerobusRow:

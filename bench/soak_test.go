@@ -19,7 +19,7 @@ func TestSoakCompareRunsIntoADatabase(t *testing.T) { compareShortly(t, "kafka-p
 // that what was rebuilt equals raw. The figures mean nothing.
 func TestSoakScenariosRun(t *testing.T) {
 	t.Chdir("..")
-	only := []string{manyFilesRow, rebuildFilesRow, rawFirstRow, deadRow, recoveryRow, flowRow + "-postgres", decodeRow, rulesRow, appendRow + "-postgres", upsertRow, appendRow + "-parquet", zerobusRow}
+	only := []string{manyFilesRow, rebuildFilesRow, rotationRow, rawFirstRow, deadRow, recoveryRow, flowRow + "-postgres", decodeRow, rulesRow, appendRow + "-postgres", upsertRow, appendRow + "-parquet", zerobusRow}
 	o := options{Records: 6001, Runs: 2, RowsPerFile: 500, only: only, out: t.TempDir()}
 	rep, err := bench(t.Context(), o)
 	if err != nil {
