@@ -53,8 +53,8 @@ func TestAStreamThatEndsEarlyIsAnError(t *testing.T) {
 			rows[i].Batch.IDs[16*k] = byte(k)
 		}
 	}
-	w.enc.reset(rows)
-	whole, err := io.ReadAll(&w.enc)
+	w.in.Reset(rows.encoder())
+	whole, err := io.ReadAll(&w.in)
 	if err != nil {
 		t.Fatal(err)
 	}

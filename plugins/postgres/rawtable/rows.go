@@ -1,10 +1,6 @@
 package rawtable
 
 import (
-	"io"
-	"slices"
-
-	"github.com/twg-io/twg/internal/faultpoint"
 	"github.com/twg-io/twg/plugins/postgres/copyrow"
 	"github.com/twg-io/twg/sdk"
 )
@@ -55,50 +51,17 @@ func (r Rows) At(i int) (Segment, int) {
 	panic("rawtable: row out of range")
 }
 
-// chunk is how much is encoded ahead of what the connection has taken.
-const chunk = 64 << 10
-
-// encoder is the COPY stream of rows, encoded as it is read.
-type encoder struct {
-	rows  Rows
-	buf   []byte
-	at    int // read so far
-	ended bool
-}
-
-// reset begins the stream of rows. The buffer is kept.
-func (e *encoder) reset(rows Rows) {
-	*e = encoder{rows: slices.Clone(rows), buf: append(e.buf[:0], copyrow.Header...)}
-}
-
-// Read implements io.Reader.
-func (e *encoder) Read(p []byte) (int, error) {
-	if e.at == len(e.buf) {
-		if e.ended {
-			faultpoint.Hit("copying") // all rows are on their way, the end of the COPY is not
-			return 0, io.EOF
+// encoder gives the rows one by one.
+func (r Rows) encoder() copyrow.Next {
+	var s Segment
+	return func(dst []byte) ([]byte, error) {
+		for ; s.From == s.To; s, r = r[0], r[1:] {
+			if len(r) == 0 {
+				return dst, copyrow.ErrDone
+			}
 		}
-		e.fill()
-	}
-	n := copy(p, e.buf[e.at:])
-	e.at += n
-	return n, nil
-}
-
-func (e *encoder) fill() {
-	if e.at > 0 {
-		e.buf, e.at = e.buf[:0], 0
-	}
-	for len(e.buf) < chunk && len(e.rows) > 0 {
-		s := &e.rows[0]
-		for ; s.From < s.To && len(e.buf) < chunk; s.From++ {
-			e.buf = copyrow.Append(e.buf, s.Stream, s.Batch.Frame, s.From, s.Batch.IDs[16*s.From:])
-		}
-		if s.From == s.To {
-			e.rows = e.rows[1:]
-		}
-	}
-	if len(e.rows) == 0 {
-		e.buf, e.ended = append(e.buf, copyrow.Trailer...), true
+		dst = copyrow.Append(dst, s.Stream, s.Batch.Frame, s.From, s.Batch.IDs[16*s.From:])
+		s.From++
+		return dst, nil
 	}
 }

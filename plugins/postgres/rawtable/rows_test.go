@@ -58,6 +58,7 @@ func TestSlice(t *testing.T) {
 
 // The stream is the same however it is read, and with rows larger than a chunk.
 func TestEncoder(t *testing.T) {
+	const chunk = 64 << 10
 	rows := rowsOf(t, 0, 10, chunk+1, 5, 3*chunk, 1, 0)
 	want := []byte(copyrow.Header)
 	for _, s := range rows {
@@ -66,14 +67,14 @@ func TestEncoder(t *testing.T) {
 		}
 	}
 	want = append(want, copyrow.Trailer...)
-	var e encoder
+	var e copyrow.Reader
 	for range 2 { // the second time with a used buffer
-		e.reset(rows)
+		e.Reset(rows.encoder())
 		if got, err := io.ReadAll(iotest.HalfReader(&e)); err != nil || !bytes.Equal(got, want) {
 			t.Errorf("%d bytes, %v, want %d", len(got), err, len(want))
 		}
 	}
-	e.reset(nil)
+	e.Reset(Rows{}.encoder())
 	if got, _ := io.ReadAll(&e); string(got) != copyrow.Header+copyrow.Trailer {
 		t.Errorf("no rows are %q", got)
 	}

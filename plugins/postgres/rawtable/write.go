@@ -8,6 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/twg-io/twg/plugins/postgres/copyrow"
 	"github.com/twg-io/twg/plugins/postgres/verdict"
 	"github.com/twg-io/twg/sdk"
 )
@@ -17,7 +18,7 @@ import (
 type Writer struct {
 	conn *pgx.Conn
 	t    *Table
-	enc  encoder
+	in   copyrow.Reader
 }
 
 // NewWriter returns a writer on conn, which stays the caller's.
@@ -41,8 +42,8 @@ func (w *Writer) Copy(ctx context.Context, rows Rows) error {
 }
 
 func (w *Writer) copy(ctx context.Context, sql string, rows Rows) error {
-	w.enc.reset(rows)
-	return w.copyFrom(ctx, sql, &w.enc, rows.Len())
+	w.in.Reset(rows.encoder())
+	return w.copyFrom(ctx, sql, &w.in, rows.Len())
 }
 
 // errCount: the server has not counted the rows that were sent.

@@ -3,10 +3,8 @@ package typedtable
 import (
 	"context"
 	"fmt"
-	"io"
 	"slices"
 
-	"github.com/twg-io/twg/internal/faultpoint"
 	"github.com/twg-io/twg/plugins/postgres/copyrow"
 	"github.com/twg-io/twg/plugins/postgres/verdict"
 )
@@ -56,65 +54,29 @@ func (w *Writer) stageSQL(t *target, rows []row) string {
 
 // copy runs statements of which one is a COPY, in one round trip.
 func (w *Writer) copy(ctx context.Context, t *target, sql string, rows []row) error {
-	in := &copyStream{rows: rows, fields: uint16(len(t.inputs())), buf: append(w.buf[:0], copyrow.Header...)}
-	tag, err := w.conn.PgConn().CopyFrom(ctx, in, w.withPending(sql))
+	w.in.Reset(t.encoder(rows))
+	tag, err := w.conn.PgConn().CopyFrom(ctx, &w.in, w.withPending(sql))
 	if w.conn.IsClosed() { // the driver may still be reading the stream
 		return err
 	}
-	w.recycle(in.buf)
 	switch {
-	case in.err != nil && verdict.Code(err) == queryCanceled:
-		return in.err
+	case w.in.Err() != nil && verdict.Code(err) == queryCanceled:
+		return w.in.Err()
 	case err == nil && t.dropped(tag, len(rows)):
 		return verdict.ErrDropped
 	}
 	return err
 }
 
-// recycle keeps a buffer unless a large record has made it grow.
-func (w *Writer) recycle(buf []byte) {
-	if cap(buf) <= 4*chunk {
-		w.buf = buf
-	}
-}
-
-// chunk is how much is encoded ahead of what the connection has taken.
-const chunk = 64 << 10
-
-// copyStream encodes rows as it is read.
-type copyStream struct {
-	rows   []row
-	fields uint16
-	buf    []byte
-	read   int
-	ended  bool
-	err    error
-}
-
-func (s *copyStream) Read(p []byte) (int, error) {
-	if !s.ended && len(s.buf)-s.read < len(p) {
-		if s.err = s.fill(); s.err != nil {
-			return 0, s.err
+// encoder gives the rows one by one.
+func (t *target) encoder(rows []row) copyrow.Next {
+	fields := uint16(len(t.inputs()))
+	return func(dst []byte) ([]byte, error) {
+		if len(rows) == 0 {
+			return dst, copyrow.ErrDone
 		}
+		next := rows[0]
+		rows = rows[1:]
+		return next.appendTo(be.AppendUint16(dst, fields))
 	}
-	if s.read == len(s.buf) {
-		faultpoint.Hit("copying")
-		return 0, io.EOF
-	}
-	n := copy(p, s.buf[s.read:])
-	s.read += n
-	return n, nil
-}
-
-func (s *copyStream) fill() (err error) {
-	s.buf, s.read = append(s.buf[:0], s.buf[s.read:]...), 0
-	for ; len(s.buf) < chunk && len(s.rows) > 0; s.rows = s.rows[1:] {
-		if s.buf, err = s.rows[0].appendTo(be.AppendUint16(s.buf, s.fields)); err != nil {
-			return err
-		}
-	}
-	if len(s.rows) == 0 {
-		s.buf, s.ended = append(s.buf, copyrow.Trailer...), true
-	}
-	return nil
 }

@@ -111,3 +111,10 @@ func (w *Writer) send(ctx context.Context, b *pgconn.Batch, leading int, rows []
 	}
 	return at, err
 }
+
+// recycle keeps a buffer unless a large record has made it grow.
+func (w *Writer) recycle(buf []byte) {
+	if cap(buf) <= 256<<10 {
+		w.buf = buf
+	}
+}

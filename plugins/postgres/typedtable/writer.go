@@ -8,6 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/twg-io/twg/plugins/postgres/copyrow"
 	"github.com/twg-io/twg/plugins/postgres/pgstore"
 )
 
@@ -22,7 +23,8 @@ type Writer struct {
 	// pending are statements that travel with the next ones, to save a round trip.
 	pending string
 	stages  int
-	buf     []byte
+	in      copyrow.Reader
+	buf     []byte // of a single row
 }
 
 // NewWriter returns a writer on conn, which stays the caller's. The pattern must
