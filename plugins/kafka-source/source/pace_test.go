@@ -74,13 +74,10 @@ func (b *broker) tellsWhetherThereIsMore() {
 		b.produce(&kgo.Record{Topic: topic, Partition: p, Value: value})
 	}
 	r, runs := b.fetcher(topic)
+	r.set.FetchMaxBytes, r.events, r.chunks = minFetch, &rowLog{}, make(chan chunk, 4)
 	var got []bool
 	for range 4 {
-		c, err := r.fetch(b.t.Context(), r.cluster.brokerIDs()[0], runs, minFetch, 0)
-		if err != nil {
-			b.t.Fatal(err)
-		}
-		got = append(got, c.more)
+		got = append(got, r.fetchOnce(b.t.Context(), r.cluster.brokerIDs()[0], runs, 0).more)
 	}
 	if want := []bool{true, true, false, false}; !slices.Equal(got, want) {
 		b.t.Errorf("more after each response: %v, want %v", got, want)
