@@ -33,7 +33,7 @@ func (t *table) shrunk(f *file, size int64, identified time.Time) {
 		if delivered == 0 && !content.Compressed(f.as) { // the sink has no cursor yet
 			delivered = f.next
 		}
-		f.cut = f.cut || size < delivered
+		f.cut, f.sighted = f.cut || size < delivered, sighting{}
 		if f.shrankAfter.IsZero() && f.trail == nil {
 			f.shrankAfter = later(f.known.mtime, identified)
 		}
@@ -99,7 +99,7 @@ func copiesSince(modified time.Time, rotations []rotation) []rotation {
 // warnOfCopies names what further cuts have left, where the scanner does not take it up.
 func (p *pass) warnOfCopies(tn *turn, copies *trail) {
 	if copies != nil && p.isInPlace(tn) {
-		p.warnOfUnread(tn.file.as, pathsOf(copies.advance(p.rotationsOf(tn.path, p.dirs))))
+		p.warnOfUnread(tn.file.as, pathsOf(copies.advance(p.rotationsNow(tn))))
 	}
 }
 
@@ -107,7 +107,7 @@ func (p *pass) warnOfCopies(tn *turn, copies *trail) {
 // It chooses one without opening it if there is nothing more in it.
 func (p *pass) findCopy(ctx context.Context, tn *turn) (in *content.Reader, chosen rotation) {
 	var alike []rotation
-	found := copiesSince(tn.modified, p.rotationsOf(tn.path, p.dirs))
+	found := copiesSince(tn.modified, p.rotationsAtCut(tn))
 	for _, c := range found[:min(len(found), recentRotations)] {
 		if other := p.openCopy(ctx, tn, c); in == nil && other != nil {
 			in, chosen = other, c

@@ -69,7 +69,7 @@ func (p *pass) warnOfHiddenCuts(tn *turn) {
 		return
 	}
 	p.table.locked(func() { tn.file.shrankAfter = time.Time{} })
-	copies := copiesSince(tn.shrankAfter.Add(1), p.rotationsOf(tn.path, p.dirs))
+	copies := copiesSince(tn.shrankAfter.Add(1), p.rotationsNow(tn))
 	p.warnOfUnread(tn.file.as, pathsOf(slices.DeleteFunc(copies, func(c rotation) bool {
 		return !p.layout.beginsAs(c.path, tn.file.stream) || beginsWith(tn.path, c)
 	})))

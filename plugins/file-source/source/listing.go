@@ -1,94 +1,106 @@
 package source
 
 import (
-	"maps"
 	"os"
+	"slices"
 	"sync"
 	"time"
 )
 
-// lister returns a directory's entries in the order of their names, and none if it cannot be read.
+// lister finds the files of a directory that have a log's name, and none if it cannot be read.
 type lister interface {
-	list(dir string) []os.DirEntry
+	named(dir, name string) []rotation
 }
 
 // listings are directories as they were when first asked for.
 type listings map[string][]os.DirEntry
 
-func (l listings) list(dir string) []os.DirEntry {
+func (l listings) named(dir, name string) []rotation {
 	if _, ok := l[dir]; !ok {
 		l[dir], _ = os.ReadDir(dir)
 	}
-	return l[dir]
+	found, _ := namedAmong(l[dir], dir, name)
+	return found
 }
 
-// manyEntries make a listing worth keeping. With fewer, nothing relies on a
-// directory's modification time, which not every file system keeps well.
-const manyEntries = 256
+// Rotation cuts thousands of logs at once, and each has to find its copy. A copy is made
+// before its cut, so any listing will do that began after the cut was seen. A directory's
+// own time is no guide: rotation keeps moving it, and some file systems never do.
 
-// dirCache lists directories as they are now, but reads a large one again only if it may
-// have changed. Rotation cuts thousands of logs at once, and each has to find its copy.
-// Its methods may be called from any goroutine.
+// sighting is how the scanner saw a file, and a moment after that. It is zero if unknown.
+type sighting struct {
+	seen
+	at time.Time
+}
+
+// dirCache keeps the readers' listings until the next look. Safe for concurrent use.
 type dirCache struct {
 	readDir readDir
-
-	mu   sync.Mutex
-	dirs map[string]*cachedDir
+	kept    sync.Map // of listing, by directory
 }
 
-type cachedDir struct {
-	seen seen
-	// settled is when the file system's clock has surely moved on, so that any change shows.
-	settled time.Time
-	entries []os.DirEntry // nil unless they were read since then
-	used    bool          // since the last expire
+type listing struct {
+	began   time.Time
+	entries []os.DirEntry
 }
 
-func newDirCache(read readDir) *dirCache {
-	return &dirCache{readDir: read, dirs: map[string]*cachedDir{}}
-}
+func (c *dirCache) expire() { c.kept.Clear() }
 
-func (c *dirCache) list(dir string) []os.DirEntry {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	d := c.current(dir)
-	if d.used = true; d.entries != nil {
-		return d.entries
-	}
-	settled := !time.Now().Before(d.settled)
+// named reads dir as it is now.
+func (c *dirCache) named(dir, name string) []rotation {
+	began := time.Now()
 	entries, err := c.readDir(dir)
-	if settled && err == nil && len(entries) >= manyEntries {
-		d.entries = entries
+	if err == nil {
+		c.kept.Store(dir, listing{began, entries})
 	}
-	return entries
+	found, _ := namedAmong(entries, dir, name)
+	return found
 }
 
-// current is what is known of dir since it last changed.
-func (c *dirCache) current(dir string) *cachedDir {
-	info, err := statReadable(dir) // opening it makes NFS ask the server
-	if err != nil {
-		return &cachedDir{}
+// upTo returns a lister that has the copies of all cuts before a sighting of their log.
+func (c *dirCache) upTo(log sighting) lister {
+	if log.at.IsZero() {
+		return c
 	}
-	if d, now := c.dirs[dir], seenAs(info); d == nil || !d.seen.sameAs(now) {
-		c.dirs[dir] = &cachedDir{seen: now, settled: time.Now().Add(tickOf(now.mtime))}
-	}
-	return c.dirs[dir]
+	return recall{c, log}
 }
 
-// tickOf covers a step of the clock that gave a file its time. The coarsest count in twos of seconds.
-func tickOf(mtime time.Time) time.Duration {
-	if mtime.Nanosecond() == 0 {
-		return 2*time.Second + sameMoment
+// upToNow returns a lister that has the copies of all cuts so far.
+func (c *dirCache) upToNow(path string, log sighting) lister {
+	if info, err := os.Stat(path); err != nil || !seenAs(info).sameAs(log.seen) {
+		return c
 	}
-	return sameMoment
+	return c.upTo(log)
 }
 
-// expire drops all entries, and forgets the directories that are no longer asked for.
-func (c *dirCache) expire() {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	maps.DeleteFunc(c.dirs, func(_ string, d *cachedDir) bool { return !d.used })
-	for _, d := range c.dirs {
-		d.entries, d.used = nil, false
+// recall uses a kept listing, unless it is too old or rotation has gone on since.
+type recall struct {
+	cache *dirCache
+	log   sighting
+}
+
+func (r recall) named(dir, name string) []rotation {
+	kept, _ := r.cache.kept.Load(dir)
+	if l, ok := kept.(listing); ok && l.began.After(r.log.at) {
+		if found, all := namedAmong(l.entries, dir, name); all && !slices.ContainsFunc(found, r.isLaterCopy) {
+			return found
+		}
 	}
+	return r.cache.named(dir, name)
+}
+
+func (r recall) isLaterCopy(c rotation) bool {
+	return c.inode != r.log.inode && c.mtime.After(r.log.mtime)
+}
+
+func (p *pass) rotationsNow(tn *turn) []rotation {
+	return p.rotationsOf(tn.path, p.dirs.upToNow(tn.path, tn.sighted))
+}
+
+// rotationsAtCut may lack the copies of further cuts, which are left to the trail.
+func (p *pass) rotationsAtCut(tn *turn) []rotation {
+	if tn.cut {
+		return p.rotationsOf(tn.path, p.dirs.upTo(tn.sighted))
+	}
+	return p.rotationsNow(tn)
 }

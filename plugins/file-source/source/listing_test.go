@@ -3,78 +3,120 @@ package source
 import (
 	"fmt"
 	"os"
+	"path/filepath"
+	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 )
 
-// crowdedDir is a directory whose time only the test moves.
-type crowdedDir struct {
-	t              *testing.T
-	path           string
-	mtime          time.Time
-	entries, reads int
-	cache          *dirCache
-}
-
-func newCrowdedDir(t *testing.T, path string, entries int, mtime time.Time) *crowdedDir {
-	d := &crowdedDir{t: t, path: path, mtime: mtime}
-	d.cache = newDirCache(func(dir string) ([]os.DirEntry, error) {
-		d.reads++
+// countedReads lists directories, which takes a moment.
+func countedReads(n *atomic.Int64) readDir {
+	return func(dir string) ([]os.DirEntry, error) {
+		n.Add(1)
+		<-time.After(time.Microsecond)
 		return os.ReadDir(dir)
-	})
-	for range entries {
-		d.add()
-	}
-	return d
-}
-
-func (d *crowdedDir) add() {
-	d.entries++
-	put(d.t, d.path, fmt.Sprint(d.entries), "")
-	must(d.t, os.Chtimes(d.path, time.Time{}, d.mtime))
-}
-
-// play: L lists, + adds a file, T moves the file system's clock, . is 100 ms, and X a look.
-func (d *crowdedDir) play(steps string) {
-	for i, step := range steps {
-		switch step {
-		case 'L':
-			if n := len(d.cache.list(d.path)); n != d.entries {
-				d.t.Errorf("%s: %d entries of %d", steps[:i+1], n, d.entries)
-			}
-		case '+':
-			d.add()
-		case 'T':
-			d.mtime = d.mtime.Add(2 * time.Second)
-		case '.':
-			elapse(100 * time.Millisecond)
-		case 'X':
-			d.cache.expire()
-		}
 	}
 }
 
-func TestALargeDirectoryIsReadAgainOnlyIfItMayHaveChanged(t *testing.T) {
-	fine, coarse := time.Unix(1000, 1), time.Unix(1000, 0)
+// listedLog is a log that waits for its turn while others list its directory.
+type listedLog struct {
+	rotatedLog
+	pass  *pass
+	turn  turn
+	reads atomic.Int64
+}
+
+func newListedLog(t *testing.T, dir string) *listedLog {
+	l := &listedLog{rotatedLog: rotatedLog{t: t, dir: dir}, turn: turn{path: put(t, dir, "a.log", "")}}
+	set := &Settings{Path: dir, Pattern: "*.log"}
+	l.pass = &pass{reader: &reader{set: set, root: newRoot(set, os.ReadDir), dirs: &dirCache{readDir: countedReads(&l.reads)}}}
+	return l
+}
+
+// step adds to those of a rotatedLog: the scanner sees it (s) or sees it cut (c), another
+// log lists the directory (l), and the copy is compressed (z).
+func (l *listedLog) step(step rune) {
+	switch elapse(time.Millisecond); step {
+	case 's', 'c':
+		info, err := os.Stat(l.turn.path)
+		must(l.t, err)
+		l.turn.sighted, l.turn.cut = sighting{seenAs(info), time.Now()}, step == 'c'
+	case 'l':
+		l.pass.dirs.named(l.dir, "b.log")
+	case 'z':
+		move(l.t, l.dir, "a.log.1", "a.log.1.gz")
+	case 'W', 'C':
+		l.play(string(step))
+		touch(l.t, l.dir, "a.log", 1<<31+l.rotated) // the time that its copy was given
+	}
+	touch(l.t, l.dir, ".", 1000) // as where directories have no time
+}
+
+func TestAListingIsSharedOnlyIfItHasTheCopy(t *testing.T) {
 	for name, c := range map[string]struct {
-		entries int
-		mtime   time.Time
-		steps   string
-		reads   int
+		steps string
+		reads int64
 	}{
-		"unchanged":                     {manyEntries, fine, "L.LLLL", 2},
-		"changed":                       {manyEntries, fine, "L.LT+L.LL", 4},
-		"changed within a tick":         {manyEntries, fine, "L+L+.LL", 3},
-		"changed within a coarse tick":  {manyEntries, coarse, "L.L+L", 3},
-		"once for each look":            {manyEntries, fine, "L.LXLLXLL", 4},
-		"forgotten after an idle look":  {manyEntries, fine, "L.LXXLL", 4},
-		"a small one whose time stands": {3, fine, "L.L+L", 3},
+		"listed after the cut was seen":    {"WCcl", 1},
+		"written to since":                 {"WCclW", 1},
+		"grown again before it was seen":   {"WCWWsl", 1},
+		"listed before the cut":            {"WlCc", 2},
+		"cut while it waited for its turn": {"WslC", 2},
+		"never seen to change":             {"WlC", 2},
+		"cut again":                        {"WCclWC", 2},
+		"compressed since":                 {"WCclz", 2},
 	} {
 		scene(t, name, func(t *testing.T, _ *host, dir string) {
-			d := newCrowdedDir(t, dir, c.entries, c.mtime)
-			if d.play(c.steps); d.reads != c.reads {
-				t.Errorf("read %d times, want %d", d.reads, c.reads)
+			l := newListedLog(t, dir)
+			for _, step := range c.steps {
+				l.step(step)
+			}
+			got, want := pathsOf(l.pass.rotationsAtCut(&l.turn)), pathsOf(l.pass.rotationsOf(l.turn.path, listings{}))
+			if !slices.Equal(got, want) || len(got) != l.rotated || l.reads.Load() != c.reads {
+				t.Errorf("%q after %d listings, want %q after %d", got, l.reads.Load(), want, c.reads)
 			}
 		})
+	}
+}
+
+func TestLogsThatAreCutTogetherShareListings(t *testing.T) {
+	const n = 200
+	for name, banner := range map[string][]string{"plain": nil, "with a banner": {"banner"}} {
+		scene(t, name, func(t *testing.T, h *host, dir string) {
+			var reads atomic.Int64
+			h.readDir = countedReads(&reads)
+			for i := range n {
+				put(t, dir, fmt.Sprint(i, ".log"), "")
+			}
+			lines := addToLogs(t, dir, n, append(banner, "the first")...)
+			h.open(dir, logs).has(lines...)
+			lines = append(lines, addToLogs(t, dir, n, "last")...)
+			cutLogs(t, dir, n)
+			reads.Store(0)
+			h.has(append(lines, addToLogs(t, dir, n, append(banner, "new")...)...)...)
+			if reads.Load() > n/2 {
+				t.Errorf("%d listings for %d logs", reads.Load(), n)
+			}
+		})
+	}
+}
+
+func addToLogs(t *testing.T, dir string, n int, lines ...string) (all []string) {
+	for i := range n {
+		for _, line := range lines {
+			add(t, filepath.Join(dir, fmt.Sprint(i, ".log")), line+"\n")
+		}
+		all = append(all, lines...)
+	}
+	return all
+}
+
+func cutLogs(t *testing.T, dir string, n int) {
+	for i := range n {
+		text, err := os.ReadFile(filepath.Join(dir, fmt.Sprint(i, ".log")))
+		must(t, err)
+		put(t, dir, fmt.Sprint(i, ".log.1"), string(text))
+		put(t, dir, fmt.Sprint(i, ".log"), "")
 	}
 }

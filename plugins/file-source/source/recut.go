@@ -67,7 +67,7 @@ func (s *scanner) steadyFiles(p *place, dirs listings) (files []*file, unread []
 	for tries := 1; len(copies) > 0; tries++ {
 		files, unread = s.filesIn(p, copies)
 		again := before
-		now := again.advance(s.rotationsOf(path, s.dirs))
+		now := again.advance(s.rotationsOf(path, listings{}))
 		if tries == maxListings || slices.EqualFunc(copies, now, rotation.liesWhere) {
 			return files, unread
 		}
@@ -83,7 +83,7 @@ func (s *scanner) abandonTrail(p *place) {
 	if p.trail == nil {
 		return
 	}
-	copies := p.trail.advance(s.rotationsOf(s.root.join(p.name), s.dirs))
+	copies := p.trail.advance(s.rotationsOf(s.root.join(p.name), listings{}))
 	if paths := pathsOf(slices.DeleteFunc(copies, func(c rotation) bool { return c.inode == p.seen.inode })); len(paths) > 0 {
 		s.log.Warn("a log was cut and then renamed before it was read; once the sink has caught up, restart twg to read its copies, "+
 			"and give them names that the pattern matches only if the sink still lacks their lines",

@@ -301,10 +301,10 @@ func TestCopiesThatAreRenamedAfterTheyWereListed(t *testing.T) {
 	l := &rotatedLog{t: t, dir: dir}
 	l.play("WCWC")
 	stale := listings{}
-	stale.list(dir)
+	stale.named(dir, "a.log")
 	l.play("WC")
 	set := &Settings{Path: dir, Pattern: "*.log", Format: "text"}
-	s := &scanner{reader: &reader{set: set, root: newRoot(set, os.ReadDir), dirs: newDirCache(os.ReadDir)}, layout: newLayout(set)}
+	s := &scanner{reader: &reader{set: set, root: newRoot(set, os.ReadDir)}, layout: newLayout(set)}
 	if files, unread := s.steadyFiles(&place{name: "a.log", seen: seenAs(info), trail: &trail{}}, stale); len(files) != 3 || unread != nil {
 		t.Errorf("%d of 3 are read; named: %q", len(files), unread)
 	}

@@ -56,9 +56,10 @@ func (r rotation) number() int {
 	return -1
 }
 
-// named returns the files of a directory that have a log's name, with or without
-// a rotation's suffix.
-func named(entries []os.DirEntry, dir, name string) (found []rotation) {
+// namedAmong returns the files of a listing that have a log's name, with or without
+// a rotation's suffix, and whether all of those are still there.
+func namedAmong(entries []os.DirEntry, dir, name string) (found []rotation, all bool) {
+	all = true
 	first, _ := slices.BinarySearchFunc(entries, name, func(e os.DirEntry, name string) int { return strings.Compare(e.Name(), name) })
 	for _, e := range entries[first:] {
 		suffix, ok := strings.CutPrefix(e.Name(), name)
@@ -69,11 +70,14 @@ func named(entries []os.DirEntry, dir, name string) (found []rotation) {
 		if parts == nil {
 			continue
 		}
-		if info, err := e.Info(); err == nil && info.Mode().IsRegular() {
-			found = append(found, rotation{filepath.Join(dir, e.Name()), parts[1], seenAs(info)})
+		path := filepath.Join(dir, e.Name())
+		if info, err := os.Lstat(path); err != nil { // e.Info may be as old as the listing
+			all = false
+		} else if info.Mode().IsRegular() {
+			found = append(found, rotation{path, parts[1], seenAs(info)})
 		}
 	}
-	return found
+	return found, all
 }
 
 // rotationsOf returns a file's rotations, the one written last first. It leaves out
@@ -81,7 +85,7 @@ func named(entries []os.DirEntry, dir, name string) (found []rotation) {
 func (r *reader) rotationsOf(path string, dirs lister) (found []rotation) {
 	path = filepath.Clean(behindLink(path))
 	for _, dir := range r.rotationDirs(path) {
-		found = append(found, named(dirs.list(dir), dir, filepath.Base(path))...)
+		found = append(found, dirs.named(dir, filepath.Base(path))...)
 	}
 	found = slices.DeleteFunc(found, func(o rotation) bool { return o.path == path || r.root.matches(o.path) })
 	slices.SortStableFunc(found, func(a, b rotation) int { return b.mtime.Compare(a.mtime) })

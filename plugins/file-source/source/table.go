@@ -35,6 +35,8 @@ type file struct {
 	// known is how it looked when it was last known to be this file. What was seen
 	// since may be of another one with its inode.
 	known seen
+	// sighted is its last change in place. It is never older than the shrinking that set cut.
+	sighted sighting
 	// pin is how it is read once it has left its name. The scanner closes it.
 	pin *os.File
 	// final: it has left its name, and nobody writes to it any more.
@@ -227,6 +229,7 @@ func (t *table) snapshot(f *file) file {
 func (t *table) changedAt(f *file, path string, s seen) {
 	t.locked(func() {
 		f.path, f.seen, f.since = path, s, time.Now()
+		f.sighted = sighting{s, f.since}
 		f.strayed, f.last, f.gone, f.ended, f.suspect = false, false, false, false, false
 		f.pin, f.final, f.rotatedOf, f.copy, f.lastCopy = nil, false, nil, "", nil
 		t.streams[f.stream] = f // it may have been forgotten just now

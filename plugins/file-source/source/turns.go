@@ -31,6 +31,7 @@ type turn struct {
 	witness                content.Witness
 	modified               time.Time // when it was last known to be itself
 	shrankAfter            time.Time
+	sighted                sighting
 	last, gone, final, cut bool
 
 	cancel context.CancelFunc
@@ -41,7 +42,7 @@ func turnOf(f *file) *turn {
 	return &turn{
 		file: f, run: f.run, from: f.next, path: f.path, since: f.since, first: !f.caught,
 		name: f.name, copy: f.copy, pin: f.pin, witness: f.witness, modified: f.known.mtime, trail: f.trail, shrankAfter: f.shrankAfter,
-		last: f.last, gone: f.gone || f.placeholder, rotatedOf: f.rotatedOf, final: f.final, cut: f.cut, done: make(chan struct{}),
+		last: f.last, gone: f.gone || f.placeholder, rotatedOf: f.rotatedOf, final: f.final, cut: f.cut, sighted: f.sighted, done: make(chan struct{}),
 	}
 }
 
