@@ -14,7 +14,9 @@ import (
 const (
 	rotationRow = "growth-rotation"
 	// The smaller run has a log for every rowsForALog of ROWS.
-	rowsForALog  = 2500
+	rowsForALog = 2500
+	// rotationPace is about what logrotate takes for a small log.
+	rotationPace = 2 * time.Millisecond
 	fewLogs      = "CPU, base"
 	tenTimesLogs = "CPU, ten times the logs"
 )
@@ -75,6 +77,7 @@ func (h *harness) rotateAll(ctx context.Context, t task, logs int64) (began time
 	began = time.Now()
 	for i := int64(0); i < logs && err == nil; i++ {
 		err = copyTruncate(filepath.Join(logsDir(t), fmt.Sprint(i, ".log")))
+		time.Sleep(rotationPace)
 	}
 	if err != nil {
 		return began, err

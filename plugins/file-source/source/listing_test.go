@@ -10,11 +10,11 @@ import (
 	"time"
 )
 
-// countedReads lists directories, which takes a moment.
-func countedReads(n *atomic.Int64) readDir {
+// countedReads lists directories, which takes some of the virtual time.
+func countedReads(n *atomic.Int64, takes time.Duration) readDir {
 	return func(dir string) ([]os.DirEntry, error) {
 		n.Add(1)
-		<-time.After(time.Microsecond)
+		<-time.After(takes)
 		return os.ReadDir(dir)
 	}
 }
@@ -30,7 +30,7 @@ type listedLog struct {
 func newListedLog(t *testing.T, dir string) *listedLog {
 	l := &listedLog{rotatedLog: rotatedLog{t: t, dir: dir}, turn: turn{path: put(t, dir, "a.log", "")}}
 	set := &Settings{Path: dir, Pattern: "*.log"}
-	l.pass = &pass{reader: &reader{set: set, root: newRoot(set, os.ReadDir), dirs: &dirCache{readDir: countedReads(&l.reads)}}}
+	l.pass = &pass{reader: &reader{set: set, root: newRoot(set, os.ReadDir), dirs: &dirCache{readDir: countedReads(&l.reads, time.Microsecond)}}}
 	return l
 }
 
@@ -85,14 +85,13 @@ func TestLogsThatAreCutTogetherShareListings(t *testing.T) {
 	for name, banner := range map[string][]string{"plain": nil, "with a banner": {"banner"}} {
 		scene(t, name, func(t *testing.T, h *host, dir string) {
 			var reads atomic.Int64
-			h.readDir = countedReads(&reads)
-			for i := range n {
-				put(t, dir, fmt.Sprint(i, ".log"), "")
-			}
-			lines := addToLogs(t, dir, n, append(banner, "the first")...)
+			h.readDir = countedReads(&reads, time.Microsecond)
+			lines := newLogs(t, dir, n, append(banner, "the first")...)
 			h.open(dir, logs).has(lines...)
 			lines = append(lines, addToLogs(t, dir, n, "last")...)
-			cutLogs(t, dir, n)
+			for i := range n {
+				cutLog(t, dir, i)
+			}
 			reads.Store(0)
 			h.has(append(lines, addToLogs(t, dir, n, append(banner, "new")...)...)...)
 			if reads.Load() > n/2 {
@@ -112,11 +111,36 @@ func addToLogs(t *testing.T, dir string, n int, lines ...string) (all []string) 
 	return all
 }
 
-func cutLogs(t *testing.T, dir string, n int) {
+func newLogs(t *testing.T, dir string, n int, lines ...string) []string {
 	for i := range n {
-		text, err := os.ReadFile(filepath.Join(dir, fmt.Sprint(i, ".log")))
-		must(t, err)
-		put(t, dir, fmt.Sprint(i, ".log.1"), string(text))
 		put(t, dir, fmt.Sprint(i, ".log"), "")
 	}
+	return addToLogs(t, dir, n, lines...)
+}
+
+func cutLog(t *testing.T, dir string, i int) {
+	text, err := os.ReadFile(filepath.Join(dir, fmt.Sprint(i, ".log")))
+	must(t, err)
+	put(t, dir, fmt.Sprint(i, ".log.1"), string(text))
+	put(t, dir, fmt.Sprint(i, ".log"), "")
+}
+
+func TestASlowRotationDoesNotKeepTheScannerBusy(t *testing.T) {
+	const n, listing = 100, 20 * time.Millisecond
+	scene(t, "each look finds another cut", func(t *testing.T, h *host, dir string) {
+		var reads atomic.Int64
+		h.readDir = countedReads(&reads, listing)
+		lines := newLogs(t, dir, n, "first")
+		h.open(dir, logs+`,"readers":1`).has(lines...)
+		reads.Store(0)
+		for i := range n {
+			add(t, filepath.Join(dir, fmt.Sprint(i, ".log")), "last\n")
+			cutLog(t, dir, i)
+			lines = append(lines, "last")
+			elapse(2 * listing)
+		}
+		if h.has(lines...); reads.Load() > n {
+			t.Errorf("%d listings for %d logs", reads.Load(), n)
+		}
+	})
 }

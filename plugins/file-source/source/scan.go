@@ -78,16 +78,17 @@ func (s *scanner) keepLooking(ctx context.Context) error {
 		if err := s.once(ctx); err != nil {
 			return err
 		}
-		pause := pauseAfter(time.Since(began), s.set.PollInterval)
+		took := time.Since(began)
+		pause := pauseAfter(took, s.set.PollInterval)
 		switch {
 		case s.unfinished:
-			pause = min(pause, pauseAfter(time.Since(began), retryPause))
+			pause = min(pause, pauseAfter(took, retryPause))
 		case !s.set.Follow:
 			return nil
 		case !s.toldNothing.IsZero():
 			pause = min(pause, endsWithin) // it is to be taken back
 		}
-		if !s.pause(ctx, pause) {
+		if !s.pause(ctx, min(pause, 9*took, s.set.PollInterval), pause) {
 			return nil
 		}
 	}
@@ -99,9 +100,11 @@ func pauseAfter(took, poll time.Duration) time.Duration {
 	return max(poll, min(9*took, 20*poll))
 }
 
-// pause waits for the next look; false: ctx ended.
-func (r *reader) pause(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
+// pause waits for the next look; false: ctx ended. Readers can shorten it only to
+// least: while rotation goes through many logs, every look makes them ask for another.
+func (r *reader) pause(ctx context.Context, least, most time.Duration) bool {
+	rest(ctx, least)
+	t := time.NewTimer(most - least)
 	defer t.Stop()
 	select {
 	case <-t.C:
