@@ -16,6 +16,10 @@ import (
 // minOverTelegraf is how many times Telegraf's rate is expected of twg.
 const minOverTelegraf = 2.0
 
+// minPeerRecords is twenty of twg's transactions. With fewer, those that are under way
+// when the clock starts flatter whoever has several connections.
+const minPeerRecords = 200_000
+
 // publish prints the tables, and keeps them and every run beside the settings.
 func (f *field) publish(dir string) error {
 	var text bytes.Buffer
@@ -49,6 +53,9 @@ func (f *field) writeRates(out io.Writer) {
 		if c.Name == "telegraf" {
 			target = fmt.Sprintf(" Expected: %.0f times Telegraf: %s.", minOverTelegraf, verdict(median(lead) >= minOverTelegraf))
 		}
+	}
+	if f.Options.Records < minPeerRecords {
+		target = fmt.Sprintf(" Not judged: rates and CPU are unreliable below ROWS=%d.", minPeerRecords)
 	}
 	fmt.Fprintf(out, "\nMedians of %d rounds.%s\n", len(f.Competitors[0].Rounds), target)
 }

@@ -11,7 +11,7 @@ import (
 
 func TestPeersReport(t *testing.T) {
 	whole, holed := arrivals{Rows: 5000}, arrivals{Rows: 5002, Duplicates: 1002, Lost: 1000}
-	f := field{Skipped: map[string]string{}, Competitors: []*competitor{
+	f := field{Options: options{Records: minPeerRecords}, Skipped: map[string]string{}, Competitors: []*competitor{
 		{Name: "twg", Rounds: []lap{{Rate: 3000}, {Rate: 6000}}, Killed: &ordeal{}, Outage: &ordeal{}},
 		{
 			Name: "telegraf", Version: "v1", Rounds: []lap{{whole, 2000, 1, 2, 3}, {holed, 3000, 1, 2, 3}},
@@ -33,5 +33,17 @@ func TestPeersReport(t *testing.T) {
 	}
 	if f.Competitors[0].check(holed) == nil || f.Competitors[1].check(holed) != nil {
 		t.Error("a loss must fail the bench for twg, and only for twg")
+	}
+}
+
+func TestAShortRaceIsNotJudged(t *testing.T) {
+	for records, judged := range map[int64]bool{20_000: false, 400_000: true} {
+		f := field{Options: options{Records: records}, Competitors: []*competitor{
+			{Name: "twg", Rounds: []lap{{Rate: 3}}}, {Name: "telegraf", Rounds: []lap{{Rate: 1}}},
+		}}
+		var out strings.Builder
+		if f.write(&out); strings.Contains(out.String(), "PASS") != judged || strings.Contains(out.String(), "Not judged") == judged {
+			t.Errorf("%d records:\n%s", records, &out)
+		}
 	}
 }
