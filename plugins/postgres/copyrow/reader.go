@@ -2,13 +2,13 @@ package copyrow
 
 import (
 	"errors"
+	"fmt"
 	"io"
 
 	"github.com/twg-io/twg/internal/faultpoint"
 )
 
-// ErrDone is what Next returns after the last row. It is not io.EOF, which a
-// value that is cut short may give.
+// ErrDone is what Next returns after the last row.
 var ErrDone = errors.New("no more rows")
 
 // Next appends one row to dst, or returns dst and ErrDone.
@@ -43,7 +43,7 @@ func (r *Reader) Read(p []byte) (int, error) {
 		r.fill(len(p))
 	}
 	if err := r.Err(); err != nil {
-		return 0, err
+		return 0, fmt.Errorf("encode row: %w", err) // the driver would take a bare io.EOF for the end
 	}
 	if r.read == len(r.buf) {
 		faultpoint.Hit("copying") // all rows are on their way, the end of the COPY is not

@@ -38,7 +38,7 @@ func TestEveryReadButTheLastIsFull(t *testing.T) {
 }
 
 func TestARowThatCannotBeEncodedFailsTheStream(t *testing.T) {
-	misfit := errors.New("misfit")
+	misfit := io.EOF // the one that could pass for the end
 	r := readerOf(misfit, []byte("row"))
 	if got, err := io.ReadAll(r); !errors.Is(err, misfit) || !errors.Is(r.Err(), misfit) || bytes.HasSuffix(got, []byte(Trailer)) {
 		t.Errorf("read %q, %v, %v", got, err, r.Err())
