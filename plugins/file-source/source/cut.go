@@ -103,11 +103,19 @@ func (p *pass) warnOfCopies(tn *turn, copies *trail) {
 	}
 }
 
-// findCopy opens the newest rotation that continues what was delivered, if any does.
+// findCopy believes only a fresh listing that there is none.
+func (p *pass) findCopy(ctx context.Context, tn *turn) (*content.Reader, rotation) {
+	if in, chosen := p.copyAmong(ctx, tn, p.rotationsAtCut(tn)); in != nil {
+		return in, chosen
+	}
+	return p.copyAmong(ctx, tn, p.rotationsOf(tn.path, p.dirs))
+}
+
+// copyAmong opens the newest rotation that continues what was delivered, if any does.
 // It chooses one without opening it if there is nothing more in it.
-func (p *pass) findCopy(ctx context.Context, tn *turn) (in *content.Reader, chosen rotation) {
+func (p *pass) copyAmong(ctx context.Context, tn *turn, rotations []rotation) (in *content.Reader, chosen rotation) {
 	var alike []rotation
-	found := copiesSince(tn.modified, p.rotationsAtCut(tn))
+	found := copiesSince(tn.modified, rotations)
 	for _, c := range found[:min(len(found), recentRotations)] {
 		if other := p.openCopy(ctx, tn, c); in == nil && other != nil {
 			in, chosen = other, c

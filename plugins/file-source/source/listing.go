@@ -36,7 +36,13 @@ type sighting struct {
 // dirCache keeps the readers' listings until the next look. Safe for concurrent use.
 type dirCache struct {
 	readDir readDir
-	kept    sync.Map // of listing, by directory
+	// off is set with rotated_dir: a copy that moves there could be in neither of two listings.
+	off  bool
+	kept sync.Map // of listing, by directory
+}
+
+func newDirCache(set *Settings, read readDir) *dirCache {
+	return &dirCache{readDir: read, off: set.RotatedDir != ""}
 }
 
 type listing struct {
@@ -50,7 +56,7 @@ func (c *dirCache) expire() { c.kept.Clear() }
 func (c *dirCache) named(dir, name string) []rotation {
 	began := time.Now()
 	entries, err := c.readDir(dir)
-	if err == nil {
+	if err == nil && !c.off {
 		c.kept.Store(dir, listing{began, entries})
 	}
 	found, _ := namedAmong(entries, dir, name)
@@ -89,8 +95,10 @@ func (r recall) named(dir, name string) []rotation {
 	return r.cache.named(dir, name)
 }
 
+// isLaterCopy allows for cp -p, which gives a copy its log's time.
 func (r recall) isLaterCopy(c rotation) bool {
-	return c.inode != r.log.inode && c.mtime.After(r.log.mtime)
+	asSighted := c.mtime.Equal(r.log.mtime) && c.size == r.log.size
+	return c.inode != r.log.inode && (asSighted || c.mtime.After(r.log.mtime))
 }
 
 func (p *pass) rotationsNow(tn *turn) []rotation {

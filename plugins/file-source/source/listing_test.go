@@ -30,12 +30,13 @@ type listedLog struct {
 func newListedLog(t *testing.T, dir string) *listedLog {
 	l := &listedLog{rotatedLog: rotatedLog{t: t, dir: dir}, turn: turn{path: put(t, dir, "a.log", "")}}
 	set := &Settings{Path: dir, Pattern: "*.log"}
-	l.pass = &pass{reader: &reader{set: set, root: newRoot(set, os.ReadDir), dirs: &dirCache{readDir: countedReads(&l.reads, time.Microsecond)}}}
+	l.pass = &pass{reader: &reader{set: set, root: newRoot(set, os.ReadDir), dirs: newDirCache(set, countedReads(&l.reads, time.Microsecond))}}
 	return l
 }
 
 // step adds to those of a rotatedLog: the scanner sees it (s) or sees it cut (c), another
-// log lists the directory (l), and the copy is compressed (z).
+// log lists the directory (l), a look begins (x), the copy is compressed (z), and it has
+// shrunk unseen by the turn (!). P is C with cp -p.
 func (l *listedLog) step(step rune) {
 	switch elapse(time.Millisecond); step {
 	case 's', 'c':
@@ -44,6 +45,13 @@ func (l *listedLog) step(step rune) {
 		l.turn.sighted, l.turn.cut = sighting{seenAs(info), time.Now()}, step == 'c'
 	case 'l':
 		l.pass.dirs.named(l.dir, "b.log")
+	case 'x':
+		l.pass.dirs.expire()
+	case '!':
+		l.turn.sighted, l.turn.cut = sighting{}, true
+	case 'P':
+		l.play("C")
+		touch(l.t, l.dir, "a.log.1", 1<<31+l.rotated-1)
 	case 'z':
 		move(l.t, l.dir, "a.log.1", "a.log.1.gz")
 	case 'W', 'C':
@@ -65,6 +73,9 @@ func TestAListingIsSharedOnlyIfItHasTheCopy(t *testing.T) {
 		"cut while it waited for its turn": {"WslC", 2},
 		"never seen to change":             {"WlC", 2},
 		"cut again":                        {"WCclWC", 2},
+		"cut again, keeping the time":      {"WWCWclP", 2},
+		"listed before this look":          {"WCclx", 2},
+		"taken just as it shrank":          {"WslC!", 2},
 		"compressed since":                 {"WCclz", 2},
 	} {
 		scene(t, name, func(t *testing.T, _ *host, dir string) {
@@ -143,4 +154,33 @@ func TestASlowRotationDoesNotKeepTheScannerBusy(t *testing.T) {
 			t.Errorf("%d listings for %d logs", reads.Load(), n)
 		}
 	})
+}
+
+func TestACopyThatMovesAfterAnotherLogsListingIsRead(t *testing.T) {
+	for name, c := range map[string]struct{ old, from, to string }{
+		"into rotated_dir":      {"old", "1.log.1", "old/1.log.1"},
+		"from a temporary name": {"", "tmp", "1.log.1"},
+	} {
+		scene(t, name, func(t *testing.T, h *host, dir string) {
+			must(t, os.Mkdir(filepath.Join(dir, "old"), 0o755))
+			lines := newLogs(t, dir, 2, "banner", "a long first line")
+			var cut atomic.Bool
+			h.tune = func(s *Source) {
+				s.openFile = func(path string) (*os.File, error) {
+					<-time.After(time.Millisecond) // the look ends before the first log lists
+					if filepath.Base(path) == "1.log" && cut.Swap(false) {
+						move(t, dir, c.from, c.to)
+					}
+					return os.Open(path)
+				}
+			}
+			h.open(dir, rotatedInto(c.old)+`,"readers":1`).has(lines...)
+			lines = append(lines, addToLogs(t, dir, 2, "last")...)
+			cutLog(t, dir, 0)
+			cutLog(t, dir, 1)
+			move(t, dir, "1.log.1", c.from)
+			cut.Store(true)
+			h.has(append(lines, addToLogs(t, dir, 2, "banner", "new")...)...)
+		})
+	}
 }

@@ -38,7 +38,7 @@ func (s *Source) open(set *Settings, log *slog.Logger, ev sdk.Events) *reader {
 	ctx, cancel := context.WithCancel(context.Background())
 	r := &reader{
 		set: set, log: log, events: ev, limits: ev.Limits(), table: newTable(ev.Limits().Wants), root: newRoot(set, s.readDir),
-		dirs: &dirCache{readDir: s.readDir}, mostHeld: s.mostHeld, openFile: s.openFile,
+		dirs: newDirCache(set, s.readDir), mostHeld: s.mostHeld, openFile: s.openFile,
 		lookAgain: make(chan struct{}, 1), cancel: cancel,
 	}
 	r.wg.Go(func() { r.scan(ctx, s.mostPins) })
