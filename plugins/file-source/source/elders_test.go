@@ -130,7 +130,9 @@ func TestLinesWrittenBesideTheNewFileDoNotKeepItWaiting(t *testing.T) {
 			h.grant(1)
 			elapse(time.Second)
 		}
-		if at := slices.Index(h.arrived, l.lines[2]); at < 2 || h.arrived[1] != l.lines[1] {
+		// Which of two readers gets the credit is the scheduler's choice.
+		hadItsTurn := slices.Index(h.arrived, l.lines[2]) >= 2 || h.wantCredit.Load() == 2
+		if !hadItsTurn || h.arrived[1] != l.lines[1] {
 			t.Errorf("the lines came as %q", h.arrived)
 		}
 	})

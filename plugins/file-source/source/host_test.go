@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -47,6 +48,8 @@ type host struct {
 	mostHeld int
 	// readDir is how the source lists directories; nil: as always.
 	readDir readDir
+	// wantCredit counts the readers that have a frame to send.
+	wantCredit atomic.Int32
 	// tune changes the source before it is opened.
 	tune func(*Source)
 	// names are those of the streams that were cut.
@@ -193,6 +196,8 @@ func (h *host) Limits() sdk.Limits { return h.limits }
 
 // WaitCredit implements sdk.Events.
 func (h *host) WaitCredit(ctx context.Context) (int64, error) {
+	h.wantCredit.Add(1)
+	defer h.wantCredit.Add(-1)
 	for {
 		h.mu.Lock()
 		credit, changed := h.credit, h.changed

@@ -35,8 +35,8 @@ func newListedLog(t *testing.T, dir string) *listedLog {
 }
 
 // step adds to those of a rotatedLog: the scanner sees it (s) or sees it cut (c), another
-// log lists the directory (l), a look begins (x), the copy is compressed (z), and it has
-// shrunk unseen by the turn (!). P is C with cp -p.
+// log lists the directory (l), a look begins (x), the copy is compressed (z), and its turn
+// is taken just as it is seen to shrink (!). P is C with cp -p.
 func (l *listedLog) step(step rune) {
 	switch elapse(time.Millisecond); step {
 	case 's', 'c':
