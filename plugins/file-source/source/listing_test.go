@@ -34,6 +34,12 @@ func newListedLog(t *testing.T, dir string) *listedLog {
 	return l
 }
 
+func (l *listedLog) steps(steps string) {
+	for _, step := range steps {
+		l.step(step)
+	}
+}
+
 // step adds to those of a rotatedLog: the scanner sees it (s) or sees it cut (c), another
 // log lists the directory (l), a look begins (x), the copy is compressed (z), and its turn
 // is taken just as it is seen to shrink (!). P is C with cp -p.
@@ -48,7 +54,9 @@ func (l *listedLog) step(step rune) {
 	case 'x':
 		l.pass.dirs.expire()
 	case '!':
-		l.turn.sighted, l.turn.cut = sighting{}, true
+		f := &file{sighted: l.turn.sighted, next: 1}
+		newTable(nil).shrunk(f, 0, time.Time{})
+		l.turn.sighted, l.turn.cut = f.sighted, f.cut
 	case 'P':
 		l.play("C")
 		touch(l.t, l.dir, "a.log.1", 1<<31+l.rotated-1)
@@ -80,12 +88,34 @@ func TestAListingIsSharedOnlyIfItHasTheCopy(t *testing.T) {
 	} {
 		scene(t, name, func(t *testing.T, _ *host, dir string) {
 			l := newListedLog(t, dir)
-			for _, step := range c.steps {
-				l.step(step)
-			}
+			l.steps(c.steps)
 			got, want := pathsOf(l.pass.rotationsAtCut(&l.turn)), pathsOf(l.pass.rotationsOf(l.turn.path, listings{}))
 			if !slices.Equal(got, want) || len(got) != l.rotated || l.reads.Load() != c.reads {
 				t.Errorf("%q after %d listings, want %q after %d", got, l.reads.Load(), want, c.reads)
+			}
+		})
+	}
+}
+
+func TestAListingThatMayLackTheCopyIsNotShared(t *testing.T) {
+	for name, c := range map[string]struct {
+		before, during, rotatedDir string
+		err                        error
+	}{
+		"it failed":                 {before: "WCc", err: os.ErrPermission},
+		"the log was cut meanwhile": {before: "W", during: "CcW"},
+		"the copy was elsewhere":    {before: "WCc", rotatedDir: "old"},
+	} {
+		scene(t, name, func(t *testing.T, _ *host, dir string) {
+			l := newListedLog(t, dir)
+			l.pass.dirs = newDirCache(&Settings{RotatedDir: c.rotatedDir}, func(string) ([]os.DirEntry, error) {
+				l.steps(c.during)
+				return nil, c.err
+			})
+			l.steps(c.before + "l")
+			l.pass.dirs.readDir = os.ReadDir
+			if got := l.pass.rotationsAtCut(&l.turn); len(got) != 1 {
+				t.Errorf("found %q, want the copy", pathsOf(got))
 			}
 		})
 	}
