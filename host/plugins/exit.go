@@ -1,6 +1,7 @@
 package plugins
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"time"
@@ -42,6 +43,18 @@ func (p *Process) explain(err error) error {
 		cause = killedError{err, fmt.Sprintf("process %d %s%s", p.PID(), p.exitReason(), p.tail)}
 	}
 	return &sdk.Error{Op: "plugin " + p.file.Name, Kind: sdk.KindOf(err), Scope: sdk.ScopePlugin, Err: cause}
+}
+
+// explainCall is for a call within a session, which can meet a dead connection before
+// the session's failure is reported.
+func (p *Process) explainCall(ctx context.Context, err error) error {
+	if errors.Is(err, context.Canceled) && ctx.Err() == nil {
+		err = fmt.Errorf("%w: %w", errUnwinding, err)
+	}
+	if !brokeOff(err) {
+		return err
+	}
+	return p.explain(err)
 }
 
 // exitReason says how the process ended.

@@ -90,6 +90,14 @@ type supervisedWriter struct {
 	proc *Process
 }
 
+func (w supervisedWriter) Write(ctx context.Context, b *sdk.Batch) error {
+	return w.proc.explainCall(ctx, w.Writer.Write(ctx, b))
+}
+
+func (w supervisedWriter) Flush(ctx context.Context, seq uint64) error {
+	return w.proc.explainCall(ctx, w.Flusher.Flush(ctx, seq))
+}
+
 // Close also kills the process if the sink did not stop cleanly.
 func (w supervisedWriter) Close(ctx context.Context) error {
 	if err := w.Writer.Close(ctx); err != nil {

@@ -265,3 +265,16 @@ func TestAnIdlePluginIsReplacedWithoutAWord(t *testing.T) {
 		t.Errorf("%d restarts, the last for %v; it said:\n%s", st.Restarts, st.Last, said.String())
 	}
 }
+
+// A call can meet the dead connection before the session's failure is reported.
+func TestACallToAKilledSinkNamesTheKill(t *testing.T) {
+	s, h := supervise(t, "sink", fakeSettings{}, Options{}, quick), newHostSession(1)
+	w := openSink(t, s, h)
+	syscall.Kill(s.Status().PID, syscall.SIGKILL)
+	_ = get(t, h.failed, "failure")
+	for call, err := range map[string]error{"Write": w.Write(t.Context(), someBatch(t, 1)), "Flush": w.(sdk.Flusher).Flush(t.Context(), 1)} {
+		if err == nil || !strings.Contains(err.Error(), "killed by signal 9") || sdk.KindOf(err) != sdk.KindRetryable {
+			t.Errorf("%s: %v", call, err)
+		}
+	}
+}
