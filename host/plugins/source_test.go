@@ -107,3 +107,24 @@ func TestAKilledSourceIsReplaced(t *testing.T) {
 		t.Fatal(err)
 	}
 }
+
+// A call can meet the dead connection before the source's failure is reported.
+func TestACallToAKilledSourceNamesTheKill(t *testing.T) {
+	s, ev, ctx := supervise(t, "source", fakeSettings{}, Options{}, quick), newHostEvents(), t.Context()
+	r, err := s.Source().Open(ctx, ev)
+	if err != nil {
+		t.Fatal(err)
+	}
+	syscall.Kill(s.Status().PID, syscall.SIGKILL)
+	_ = get(t, ev.failed, "failure")
+	_, resolve := r.Resolve(ctx, []sdk.Query{{Stream: fakeStream, At: sdk.StartLatest}})
+	commit := r.Commit(ctx, []sdk.Mark{{Stream: fakeStream, Run: 5}, {Stream: fakeStream, Run: 6}})
+	for call, err := range map[string]error{
+		"Resolve": resolve, "Start": r.Start(ctx, []sdk.Start{{Stream: fakeStream, Run: 5}}),
+		"Commit": commit[0], "Commit's second mark": commit[1], "Drop": r.Drop(ctx, []uint64{5}),
+	} {
+		if err == nil || !strings.Contains(err.Error(), "killed by signal 9") || sdk.KindOf(err) != sdk.KindRetryable {
+			t.Errorf("%s: %v", call, err)
+		}
+	}
+}

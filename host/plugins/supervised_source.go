@@ -2,6 +2,7 @@ package plugins
 
 import (
 	"context"
+	"errors"
 
 	"github.com/twg-io/twg/sdk"
 )
@@ -38,6 +39,34 @@ type supervisedReader struct {
 	sdk.CreditGranter
 	p    supervised
 	proc *Process
+}
+
+func (r supervisedReader) Resolve(ctx context.Context, queries []sdk.Query) ([]sdk.Resolved, error) {
+	resolved, err := r.Reader.Resolve(ctx, queries)
+	return resolved, r.proc.explainCall(ctx, err)
+}
+
+func (r supervisedReader) Start(ctx context.Context, starts []sdk.Start) error {
+	return r.proc.explainCall(ctx, r.Reader.Start(ctx, starts))
+}
+
+// Commit explains once, since that may wait: a broken call gives all marks the same error.
+func (r supervisedReader) Commit(ctx context.Context, marks []sdk.Mark) []error {
+	errs := r.Reader.Commit(ctx, marks)
+	if len(errs) == 0 {
+		return errs
+	}
+	first, explained := errs[0], r.proc.explainCall(ctx, errs[0])
+	for i, err := range errs {
+		if errors.Is(err, first) {
+			errs[i] = explained
+		}
+	}
+	return errs
+}
+
+func (r supervisedReader) Drop(ctx context.Context, runs []uint64) error {
+	return r.proc.explainCall(ctx, r.Reader.Drop(ctx, runs))
 }
 
 // Close also kills the process if the source did not stop cleanly.
