@@ -22,13 +22,13 @@ func (s *Settings) prefetch() int64 { return prefetchRequests * int64(s.FetchMax
 // memory is what is prefetched, what a batch expands to, and frames: one that
 // is built, which grows by copying, one that is sent, and those that are kept
 // for the next ones. In the extreme a batch expands to max_batch_bytes, in a
-// buffer that may have to grow by copying.
+// buffer that may have to grow by copying. The headroom is garbage already.
 func (s *Settings) memory() sdk.Memory {
 	frame := int64(sdk.DefaultLimits.FrameBytes)
 	frames := (maxFree + 3) * frame * 5 / 4
 	expanded := min(4*int64(s.PartitionMaxBytes), int64(s.MaxBatchBytes))
 	return sdk.Memory{
-		Usual:   sdk.Garbage * (s.prefetch() + frames + expanded + clientBytes),
+		Usual:   sdk.Garbage*(s.prefetch()+frames+expanded+clientBytes) + headroomBytes,
 		Extreme: sdk.Garbage * (int64(s.MaxBatchBytes) - expanded),
 		Frames:  sdk.Garbage * largeFrames,
 	}
