@@ -13,5 +13,5 @@ func main() {
 	// Rows pass through one goroutine at a time; with fewer threads to wake
 	// there is a tenth less to do, and the sink has more of the machine.
 	runtime.GOMAXPROCS((runtime.GOMAXPROCS(0) + 1) / 2)
-	serve.Main(source.New(nil))
+	source.WithHeadroom(func() { serve.Main(source.New(nil)) })
 }
