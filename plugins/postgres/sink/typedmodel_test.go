@@ -74,6 +74,7 @@ type upsertRun struct {
 	streams [2]sdk.Stream
 	logs    [2][]event
 	history []change
+	keys    int // the fewer, the more rows of a transaction meet
 	// partials excludes retries: one cannot mend what a later row has left unchanged.
 	timed, partials bool
 }
@@ -83,7 +84,7 @@ func (u *upsertRun) host(t *rapid.T, stream int) *typedHost {
 }
 
 func (u *upsertRun) drawChange(t *rapid.T, stream int) change {
-	c := change{stream: stream, key: rapid.IntRange(0, modelKeys-1).Draw(t, "key"), time: rapid.IntRange(0, 2).Draw(t, "time"),
+	c := change{stream: stream, key: rapid.IntRange(0, u.keys-1).Draw(t, "key"), time: rapid.IntRange(0, 2).Draw(t, "time"),
 		fault: rapid.SampledFrom([]string{"", "", "decode", "", "", "sink", "", ""}).Draw(t, "fault")}
 	// With event times, a delete that is retried cannot bring back what has lost meanwhile.
 	c.deletes = c.fault != "sink" && (!u.timed || c.fault == "") && rapid.IntRange(0, 3).Draw(t, "deletes") == 1
@@ -149,6 +150,7 @@ func TestTypedUpsertEqualsADumbReplay(t *testing.T) {
 	}
 	rapid.Check(t, func(t *rapid.T) {
 		u := tables[rapid.IntRange(0, 2).Draw(t, "table")]
+		u.keys = rapid.IntRange(1, modelKeys).Draw(t, "keys")
 		u.partials = rapid.IntRange(0, 2).Draw(t, "partials") == 0
 		u.r.query("delete from $T; delete from $T_refused; delete from $T_deleted; delete from _twg.coverage")
 		for range 7 {

@@ -87,6 +87,31 @@ func TestTypedUpsertWithinABatch(t *testing.T) {
 	r.want("select count(*) from pg_class where relpersistence = 't'", "0")
 }
 
+// A row that is outdated only by a refused one still gives later rows its values.
+func TestTypedUpsertDoesNotLoseToARefusedRow(t *testing.T) {
+	r := newTypedRig(t, "upsert")
+	r.contracts[0].Columns, r.contracts[0].EventTime = append(r.contracts[0].Columns, nullable("time", "int32")), "time"
+	h, next := r.start(), int64(0)
+	r.query(positive)
+	newer, last := put(1, -2, nil, 2).keeping(2), put(1, 4, nil, 3).keeping(2)
+	for name, c := range map[string]struct {
+		events []event
+		want   string
+	}{
+		"a value":  {[]event{newer, put(1, 3, "a", 1), last}, "1|4|a"},
+		"a delete": {[]event{newer, del(1, nil, nil, 1), last}, "1|4|"},
+	} {
+		for _, events := range [][]event{c.events, slices.Concat(c.events, puts(100, 170))} {
+			r.query("delete from orders; insert into orders (id, amount, note, time) values (1, 1, 'old', 0)")
+			refused := h.write(next, events...)
+			next += int64(len(events))
+			if got := r.query("select id, amount, note from orders where id = 1"); got != c.want || len(refused) != 1 {
+				t.Errorf("%s, in %d records: got %q and refused %v, want %q", name, len(events), got, refused, c.want)
+			}
+		}
+	}
+}
+
 func TestTypedRetryWritesOnlyWhatIsNewest(t *testing.T) {
 	r := newTypedRig(t, "upsert")
 	for name, sql := range map[string]string{"twg's table": "select", "no origin columns": "create table $T (id integer primary key)"} {

@@ -31,9 +31,12 @@ func (t *target) foldable() bool {
 
 const noRow, leftOut = -1, -2
 
-// chain links each row that stays to the one that stays before it with its key.
+// chain links each row that stays to the one that stays before it with its key. If
+// others have lost to a row, one that leaves columns unchanged does not replace it:
+// should the table refuse that row, they have not lost, and their values are kept.
 func (t *target) chain(rows []row) (before []int, err error) {
 	before = make([]int, len(rows))
+	won := make([]bool, len(rows))
 	last := make(map[string]int, len(rows))
 	var key []byte
 	for i, r := range rows {
@@ -44,10 +47,10 @@ func (t *target) chain(rows []row) (before []int, err error) {
 		if !seen {
 			top = noRow
 		} else if r.losesTo(rows[top]) {
-			before[i] = leftOut
+			before[i], won[top] = leftOut, true
 			continue
 		}
-		for top != noRow && r.supersedes(rows[top]) {
+		for top != noRow && r.supersedes(rows[top]) && (!won[top] || !r.partial()) {
 			before[top], top = leftOut, before[top]
 		}
 		before[i], last[string(key)] = top, i
