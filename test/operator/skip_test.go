@@ -3,6 +3,7 @@
 package operator
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 )
@@ -14,6 +15,12 @@ func refusing(t *testing.T, s setup, values ...string) *world {
 	w.sql("alter table raw add constraint picky check (value not like 'bad%')")
 	w.source.add(values...)
 	return w
+}
+
+// correct is a command that changes a saved record's value. It matches the whole
+// member, because "bad" may also be part of a hexadecimal incarnation.
+func correct(old, value string) string {
+	return fmt.Sprintf(`sed -i 's/"value": "%s"/"value": "%s"/' twg-skipped/*.json`, old, value)
 }
 
 func TestSkipRefusedRecordsAndSendThemAgain(t *testing.T) {
@@ -30,7 +37,7 @@ func TestSkipRefusedRecordsAndSendThemAgain(t *testing.T) {
 			w.want("a c e")
 
 			w.sh(first+" --yes", 1, "still refuses", "picky")
-			w.sh("sed -i s/bad1/b/ twg-skipped/*.json && "+first+" --yes", 0, "is durable")
+			w.sh(correct("bad1", "b")+" && "+first+" --yes", 0, "is durable")
 			w.sql("alter table raw drop constraint picky")
 			w.sh(second+" --yes", 0, "is durable")
 			w.sh(second+" --yes", 0, "nothing was sent")

@@ -42,7 +42,7 @@ func offer(path string, values []string) {
 func TestSkipWhatAPeerSendsAgain(t *testing.T) {
 	w := refusing(t, from(peer, table), "a", "bad", "c")
 	resend := w.suggested(w.sh(w.suggested(w.sh("twg run p.hcl", 1))+" --yes", 0))
-	w.sh("sed -i s/bad/b/ twg-skipped/*.json && "+resend+" --yes", 0)
+	w.sh(correct("bad", "b")+" && "+resend+" --yes", 0)
 	w.sh("twg reset --stream s --yes p.hcl", 2, "cannot read a stream anew")
 	w.start("run", "p.hcl").Eventually("all records", func() bool { return w.sinks[0].holds() == "a b c" })
 }
