@@ -21,6 +21,7 @@ type relation struct {
 	triggered bool
 	// mayDrop says that a trigger may skip a row.
 	mayDrop   bool
+	cascades  cascades
 	signature string
 	columns   []column
 }
@@ -45,6 +46,7 @@ const mayDropSQL = `(c.relkind = 'p' or exists (select from pg_trigger where tgr
 
 // signatureSQL changes with everything that the way of writing table c depends on.
 const signatureSQL = `encode(sha256(textsend(concat_ws(' ', c.oid, c.relpersistence, row_security_active(c.oid), ` + mayDropSQL + `,
+	(select array_agg((tgfoid, tgtype, tgconstraint) order by oid) from pg_trigger where tgrelid = c.oid),
 	(select array_agg((attname, atttypid, atttypmod, attcollation, attnotnull, atthasdef, attgenerated) order by attnum)
 		from pg_attribute where attrelid = c.oid and attnum > 0)))), 'hex')`
 
@@ -68,6 +70,9 @@ func describe(ctx context.Context, conn *pgx.Conn, name string) (*relation, erro
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, nil
 	} else if err != nil {
+		return nil, err
+	}
+	if err := r.readCascades(ctx, conn); err != nil {
 		return nil, err
 	}
 	return r, r.readColumns(ctx, conn)

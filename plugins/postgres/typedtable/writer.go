@@ -96,6 +96,9 @@ func (w *Writer) writeRows(ctx context.Context, k *work, careful bool) (Kept, er
 		}
 		return k.refuse(causes)
 	}
+	if k.mayCascade() {
+		return nil, w.sendAll(ctx, k.rows)
+	}
 	for _, t := range k.targets {
 		if err := w.bulk(ctx, t, k.rowsOf(t)); err != nil {
 			return nil, err
