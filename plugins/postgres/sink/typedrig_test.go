@@ -71,6 +71,11 @@ func (r *typedRig) sink() *Sink {
 	return s
 }
 
+// addEventTime makes a fourth column the event time.
+func (r *typedRig) addEventTime() {
+	r.contracts[0].Columns, r.contracts[0].EventTime = append(r.contracts[0].Columns, nullable("time", "int32")), "time"
+}
+
 // refusesToStart returns the SQL that the error advises.
 func (r *typedRig) refusesToStart(words string) (sql string) {
 	r.t.Helper()

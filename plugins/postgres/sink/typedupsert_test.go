@@ -90,7 +90,7 @@ func TestTypedUpsertWithinABatch(t *testing.T) {
 // A row that is outdated only by a refused one still gives later rows its values.
 func TestTypedUpsertDoesNotLoseToARefusedRow(t *testing.T) {
 	r := newTypedRig(t, "upsert")
-	r.contracts[0].Columns, r.contracts[0].EventTime = append(r.contracts[0].Columns, nullable("time", "int32")), "time"
+	r.addEventTime()
 	h, next := r.start(), int64(0)
 	r.query(positive)
 	newer, last := put(1, -2, nil, 2).keeping(2), put(1, 4, nil, 3).keeping(2)
@@ -173,6 +173,22 @@ func TestTypedKeyInSeveralStreams(t *testing.T) {
 		h.write(5, put(1, 4, early), del(3, nil, early), del(4))
 		r.want(amounts, "1|1 2|3 3|1")
 	})
+	r.sub("a tombstone behind a winner", func(r *typedRig) {
+		r.addEventTime()
+		h := r.start()
+		h.on(streamB).write(0, put(1, 1, nil, 1).at(50))
+		h.write(0, put(1, 2, nil, 2).at(10), del(1).at(20))
+		r.want(amounts, "")
+	})
+}
+
+func TestTypedUpsertResetsOwnColumnsAfterADelete(t *testing.T) {
+	r := newTypedRig(t, "upsert")
+	h := r.start()
+	h.write(0, put(1, 1), put(2, 1))
+	r.query("alter table $T add approved boolean default false; update $T set approved = true")
+	h.write(2, del(1), put(1, 2), put(2, 2))
+	r.want("select id, amount, approved from $T order by 1", "1|2|f 2|2|t")
 }
 
 func TestTypedKeysThatOnlyTheServerCanCompare(t *testing.T) {

@@ -31,12 +31,9 @@ func (t *target) foldable() bool {
 
 const noRow, leftOut = -1, -2
 
-// chain links each row that stays to the one that stays before it with its key. If
-// others have lost to a row, one that leaves columns unchanged does not replace it:
-// should the table refuse that row, they have not lost, and their values are kept.
+// chain links each row that stays to the one that stays before it with its key.
 func (t *target) chain(rows []row) (before []int, err error) {
 	before = make([]int, len(rows))
-	won := make([]bool, len(rows))
 	last := make(map[string]int, len(rows))
 	var key []byte
 	for i, r := range rows {
@@ -46,11 +43,8 @@ func (t *target) chain(rows []row) (before []int, err error) {
 		top, seen := last[string(key)]
 		if !seen {
 			top = noRow
-		} else if r.losesTo(rows[top]) {
-			before[i], won[top] = leftOut, true
-			continue
 		}
-		for top != noRow && r.supersedes(rows[top]) && (!won[top] || !r.partial()) {
+		for top != noRow && r.supersedes(rows[top]) {
 			before[top], top = leftOut, before[top]
 		}
 		before[i], last[string(key)] = top, i
@@ -58,18 +52,11 @@ func (t *target) chain(rows []row) (before []int, err error) {
 	return before, nil
 }
 
-// losesTo reports that r changes nothing once old has been tried.
-func (r row) losesTo(old row) bool {
-	v, o := r.version(), old.version()
-	return !old.deletes() && v.timed == o.timed && !r.target.wins(v, o)
-}
-
-// supersedes reports that r has the same effect with or without old before it. A
-// row without an event time can clear the way for one that would otherwise lose.
+// supersedes reports that r has the same effect with or without old before it,
+// whatever the table holds.
 func (r row) supersedes(old row) bool {
-	v, o := r.version(), old.version()
-	alike := v.timed == o.timed || !v.timed && v.stream == o.stream
-	return alike && r.target.wins(v, o) && !r.keepsValueOf(old)
+	resets := r.target.ownColumns && old.deletes() && !r.deletes()
+	return !resets && r.target.outranks(r.version(), old.version()) && !r.keepsValueOf(old)
 }
 
 func (r row) keepsValueOf(old row) bool {

@@ -90,7 +90,7 @@ func (t *target) sameKeySQL() string {
 	return "(" + fieldsOf("t", t.keys) + ") = (" + fieldsOf("s", t.keys) + ")"
 }
 
-// winsSQL is target.wins for a new row and the one that the table has.
+// winsSQL is true if a new row replaces the one that the table has.
 func (t *target) winsSQL(alias string) string {
 	follows := "true"
 	if t.tracked {

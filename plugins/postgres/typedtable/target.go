@@ -26,6 +26,8 @@ type target struct {
 	origins []field
 	// tracked says that rows have their stream, position and timestamp.
 	tracked bool
+	// ownColumns says that the table has columns which only a delete resets.
+	ownColumns bool
 	// put, patch and remove name the prepared statements for one row.
 	put, patch, remove string
 }
@@ -59,6 +61,7 @@ func (t *target) bind(rel *relation) error {
 		problems = append(problems, t.bindColumn(i, col)...)
 	}
 	problems = slices.Concat(problems, t.bindOrigins(), t.unfilled())
+	t.ownColumns = len(t.unwritten()) > 0
 	if len(problems) > 0 {
 		return sdk.Errorf(sdk.KindFatal, "", "it does not fit contract %q, and twg changes no column. %s", t.contract.Name, strings.Join(problems, " "))
 	}
@@ -127,14 +130,20 @@ func (t *target) bindOrigins() (problems []string) {
 
 // unfilled finds the columns for whose sake every row would be refused.
 func (t *target) unfilled() (problems []string) {
-	written := t.written()
-	for _, c := range t.rel.columns {
-		ours := t.index(c.name) >= 0 || slices.ContainsFunc(written, func(f field) bool { return f.name == c.name })
-		if !ours && c.notNull && !c.hasDefault && !t.rel.triggered {
+	for _, c := range t.unwritten() {
+		if c.notNull && !c.hasDefault && !t.rel.triggered {
 			problems = append(problems, t.advise(&c, "is not null, has no default and is not in the contract", "drop not null"))
 		}
 	}
 	return problems
+}
+
+// unwritten are the columns that are neither twg's nor generated.
+func (t *target) unwritten() []column {
+	written := namesOf(t.written())
+	return slices.DeleteFunc(slices.Clone(t.rel.columns), func(c column) bool {
+		return c.generated || t.index(c.name) >= 0 || slices.Contains(written, c.name)
+	})
 }
 
 func (t *target) written() []field { return slices.Concat(t.fields, t.origins) }

@@ -63,10 +63,15 @@ func (v version) compareTime(old version) int {
 	return cmp.Or(cmp.Compare(v.time, old.time), cmp.Compare(v.nanos, old.nanos))
 }
 
-// wins reports that a row which arrives replaces the one that is there.
-func (t *target) wins(v, old version) bool {
-	if c := v.compareTime(old); c != 0 {
-		return c > 0
+// outranks reports that v, which arrives after old, wins against it and against every
+// row that old wins against. The one does not imply the other: a row of another stream
+// is compared by timestamp, and one without an event time can win where its successor loses.
+func (t *target) outranks(v, old version) bool {
+	switch c := v.compareTime(old); {
+	case c < 0 || v.timed && !old.timed:
+		return false
+	case !t.tracked || c > 0 && t.eventTime[0].notNull:
+		return true
 	}
-	return !t.tracked || v.follows(old)
+	return v.timed == old.timed && v.stream == old.stream && v.timestamp >= old.timestamp
 }
