@@ -139,6 +139,51 @@ func TestTypedRetryWritesOnlyWhatIsNewest(t *testing.T) {
 	}
 }
 
+// One change is too early to undo the retried row, and the other too old. Together they are neither.
+func TestTypedRetryIsJudgedAgainstEachLaterChange(t *testing.T) {
+	root := newTypedRig(t, "upsert")
+	for name, c := range map[string]struct {
+		create string
+		early  event
+		later  []event
+		want   string
+	}{
+		"a tombstone before":   {"select", del(1), []event{del(1, nil, nil, 1)}, "1|5"},
+		"a newer one before":   {"select", del(1, nil, nil, 9), []event{del(1, nil, nil, 1)}, "1|5"},
+		"a newer one between":  {"select", del(1), []event{del(1, nil, nil, 9), del(1, nil, nil, 1)}, ""},
+		"no origin columns":    {"create table $T (id bigint primary key)", put(1, 1), []event{put(1, 2, nil, 1)}, "1|5"},
+		"an earlier layout": {earlierDeleted, del(1), []event{del(1, nil, nil, 1)}, "1|5"},
+	} {
+		events := slices.Concat([]event{undecodable, c.early, undecodable}, c.later)
+		for _, size := range []int{1, len(events)} {
+			root.sub(fmt.Sprint(name, ", by ", size), func(r *typedRig) {
+				r.addEventTime()
+				r.query(c.create)
+				h := r.start()
+				for i := 0; i < len(events); i += size {
+					h.write(int64(i), events[i:i+size]...)
+				}
+				h.retry(2, put(1, 5, nil, 5))
+				r.want(amounts, c.want)
+			})
+		}
+	}
+}
+
+// earlierDeleted has room for one note of each key and stream.
+const earlierDeleted = `create table $T_deleted (key_id uuid, key text not null, cluster text, topic text, incarnation text, partition integer,
+	position bigint not null, timestamp_ms bigint not null, event_time bigint, primary key (key_id, cluster, topic, incarnation, partition))`
+
+func TestTypedNotesThatDecideNothingAreNotKept(t *testing.T) {
+	r := newTypedRig(t, "upsert")
+	r.addEventTime()
+	h := r.start()
+	h.write(0, undecodable, del(1, nil, nil, 1), del(1, nil, nil, 3), del(1, nil, nil, 2), del(2, nil, nil, 1))
+	r.want("select position from $T_deleted order by 1", "2 3 4")
+	h.write(5, del(1))
+	r.want("select position from $T_deleted order by 1", "4 5")
+}
+
 func TestTypedRetryWaitsForADeleteUnderWay(t *testing.T) {
 	r := newTypedRig(t, "upsert")
 	live, h := r.start(), r.start()

@@ -3,20 +3,20 @@ package typedtable
 import (
 	"context"
 	"crypto/sha256"
+	"fmt"
 	"strconv"
-
-	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgtype"
+	"strings"
 
 	"github.com/twg-io/twg/plugins/postgres/copyvalue"
 )
 
-// While a record may still be retried, TABLE_deleted has the version of each key
+// While a record may still be retried, TABLE_deleted has the versions of each key
 // that the table itself cannot tell: of deleted keys, and of all keys if rows have
 // no position. Keys are text there, so a change of their type does not touch it.
 const (
 	deletedLayout = `key_id uuid, key text not null, ` + streamLayout + `, event_time bigint, primary key (` + deletedKey + `)`
-	deletedKey    = `key_id, cluster, topic, incarnation, partition`
+	deletedKey    = keyInStream + `, position`
+	keyInStream   = `key_id, cluster, topic, incarnation, partition`
 )
 
 func (r row) keyText() string {
@@ -63,59 +63,6 @@ func (w *Writer) noteDeleted(ctx context.Context, t *target, rows []row) error {
 	return w.insertNotes(ctx, t, rows)
 }
 
-// notes are rows of TABLE_deleted, as arrays.
-type notes struct {
-	id                               [][16]byte
-	key, cluster, topic, incarnation []string
-	partition                        []int32
-	position, timestamp              []int64
-	time                             []pgtype.Int8
-}
-
-func (n *notes) add(key string, v version) {
-	n.id, n.key = append(n.id, keyID(key)), append(n.key, printable(key))
-	n.cluster, n.topic = append(n.cluster, v.stream.Cluster), append(n.topic, v.stream.Topic)
-	n.incarnation, n.partition = append(n.incarnation, v.stream.Incarnation), append(n.partition, v.stream.Partition)
-	n.position, n.timestamp = append(n.position, v.position), append(n.timestamp, v.timestamp)
-	n.time = append(n.time, pgtype.Int8{Int64: v.time, Valid: v.timed})
-}
-
-// insertNotes keeps the greatest of each number. A missing event time beats any.
-func (w *Writer) insertNotes(ctx context.Context, t *target, rows []row) error {
-	var n notes
-	for _, r := range rows {
-		n.add(r.keyText(), r.version())
-	}
-	const columns = deletedKey + ", key, position, timestamp_ms, event_time"
-	_, err := w.conn.Exec(ctx, "insert into "+t.deleted+" as d ("+columns+") select "+deletedKey+`, min(key), max(position), max(timestamp_ms),
-			case count(event_time) when count(*) then max(event_time) end
-		from unnest($1::uuid[], $2::text[], $3::text[], $4::text[], $5::integer[], $6::text[], $7::bigint[], $8::bigint[], $9::bigint[]) n (`+columns+`)
-		group by `+deletedKey+" on conflict ("+deletedKey+`) do update set
-			position = greatest(d.position, excluded.position), timestamp_ms = greatest(d.timestamp_ms, excluded.timestamp_ms),
-			event_time = case when (d.event_time, excluded.event_time) is not null then greatest(d.event_time, excluded.event_time) end`,
-		n.id, n.cluster, n.topic, n.incarnation, n.partition, n.key, n.position, n.timestamp, n.time)
-	return err
-}
-
-func (w *Writer) readDeleted(ctx context.Context, t *target, of []row) (map[[16]byte][]version, error) {
-	ids := make([][16]byte, len(of))
-	for i, r := range of {
-		ids[i] = keyID(r.keyText())
-	}
-	rows, err := w.conn.Query(ctx, "select "+deletedKey+", position, timestamp_ms, event_time is not null, coalesce(event_time, 0) from "+t.deleted+" where key_id = any($1)", ids)
-	if err != nil {
-		return nil, err
-	}
-	out := map[[16]byte][]version{}
-	var id [16]byte
-	var v version
-	_, err = pgx.ForEachRow(rows, []any{&id, &v.stream.Cluster, &v.stream.Topic, &v.stream.Incarnation, &v.stream.Partition, &v.position, &v.timestamp, &v.timed, &v.time}, func() error {
-		out[id] = append(out[id], v)
-		return nil
-	})
-	return out, err
-}
-
 // clearDeleted removes the notes once no record is awaited. Going by ctid spares
 // one that another transaction renews meanwhile, for a record it has just refused.
 func (w *Writer) clearDeleted(ctx context.Context, t *target) error {
@@ -124,6 +71,18 @@ func (w *Writer) clearDeleted(ctx context.Context, t *target) error {
 		return err
 	}
 	return w.exec(ctx, "delete from "+t.deleted+" where ctid = any(array(select ctid from "+t.deleted+" where not ("+awaited+") for update skip locked))")
+}
+
+// rekeyDeletedSQL is empty unless TABLE_deleted has the earlier key, without the position.
+func (w *Writer) rekeyDeletedSQL(ctx context.Context, t *target) (string, error) {
+	var name string
+	err := w.conn.QueryRow(ctx, `select coalesce(min(conname::text), '') from pg_constraint where conrelid = to_regclass($1) and contype = 'p'
+		and array(select attname::text from pg_attribute where attrelid = conrelid and attnum = any(conkey) order by attnum) = $2`,
+		t.deleted, strings.Split(keyInStream, ", ")).Scan(&name)
+	if name == "" {
+		return "", err
+	}
+	return fmt.Sprintf(" alter table %s drop constraint %s, add primary key (%s);", t.deleted, quote(name), deletedKey), nil
 }
 
 // tryDeleted makes sure that the table is twg's before it clears anything.

@@ -108,10 +108,14 @@ func (w *Writer) missingSidesSQL(ctx context.Context, t *target) (sql string, er
 	if noRefused {
 		sql += " create table " + t.refused + " (" + refusedLayout + ");"
 	}
-	if noDeleted && t.upsert {
-		sql += " create table " + t.deleted + " (" + deletedLayout + ");"
+	switch {
+	case err != nil || !t.upsert:
+		return sql, err
+	case noDeleted:
+		return sql + " create table " + t.deleted + " (" + deletedLayout + ");", nil
 	}
-	return sql, err
+	rekey, err := w.rekeyDeletedSQL(ctx, t)
+	return sql + rekey, err
 }
 
 func (w *Writer) examine(ctx context.Context, t *target) error {

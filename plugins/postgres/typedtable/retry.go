@@ -66,12 +66,23 @@ func retried(pieces []*Piece) map[[16]byte]record {
 }
 
 func (w *Writer) dropOvertaken(ctx context.Context, k *work, t *target) error {
-	retry := func(r row) bool { return r.target == t && r.piece.retries() }
-	notes, err := w.readDeleted(ctx, t, filter(k.rows, retry))
-	k.rows = slices.DeleteFunc(k.rows, func(r row) bool {
-		return retry(r) && slices.ContainsFunc(notes[keyID(r.keyText())], r.version().overtakenBy)
-	})
+	overtaken, err := w.overtaken(ctx, t, filter(k.rows, func(r row) bool { return r.target == t && r.piece.retries() }))
+	k.rows = slices.DeleteFunc(k.rows, func(r row) bool { return overtaken[r] })
 	return err
+}
+
+// overtaken finds the rows that a note overtakes.
+func (w *Writer) overtaken(ctx context.Context, t *target, rows []row) (map[row]bool, error) {
+	byKey, out := map[[16]byte][]row{}, map[row]bool{}
+	for _, r := range rows {
+		id := keyID(r.keyText())
+		byKey[id] = append(byKey[id], r)
+	}
+	return out, w.readNotes(ctx, t, slices.Collect(maps.Keys(byKey)), func(id [16]byte, note version) {
+		for _, r := range byKey[id] {
+			out[r] = out[r] || r.version().overtakenBy(note)
+		}
+	})
 }
 
 // overtakenBy reports that, had v come in its turn, the other would have undone it.
