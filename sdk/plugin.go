@@ -84,7 +84,7 @@ const (
 )
 
 // Capabilities are what a plugin can do *with the settings it was given*. The
-// first four fields are a source's, the others a sink's.
+// fields before Durable are a source's, the others a sink's.
 type Capabilities struct {
 	Position PositionRegime
 	Origin   Origin
@@ -101,6 +101,9 @@ type Capabilities struct {
 	// KeepsStart: the earliest position of a stream never changes, as it does by
 	// retention. That saves the host a durable write for each new stream.
 	KeepsStart bool
+	// CostlyCommits: each commit is a write at the source's server, and reading does
+	// not wait for it. The host then commits less often where that repeats no record.
+	CostlyCommits bool
 
 	// Durable: a receipt means stable storage, surviving loss of power.
 	Durable bool

@@ -79,6 +79,7 @@ func (p *Pipeline) track(it *item, spans []sdk.Span) error {
 func (p *Pipeline) onRunStarted(st *stream) {
 	st.load = p.health.budget.Join()
 	p.secondaries.beginStream(st.key, st.began)
+	p.nextCommit = time.Time{} // a source may tell new streams by their having no commit
 }
 
 func (p *Pipeline) onRunsEnded(runs map[uint64]*stream) {

@@ -22,6 +22,7 @@ type Pipeline struct {
 	secondaries *secondaries
 	watchdog    watchdog
 	heldShare   heldShare
+	nextCommit  time.Time // see commitIfDue
 
 	// goWrite runs f off the loop, with a context that ends when nothing more is written.
 	goWrite func(f func(context.Context))
@@ -124,7 +125,7 @@ func (p *Pipeline) loop(ctx context.Context) {
 func (p *Pipeline) advance() {
 	p.out.resumeIfDue()
 	p.flushIfDue()
-	p.commits.commitReady(p.in.current())
+	p.commitIfDue()
 	p.assigned.finishRevokes()
 	p.assigned.resumeAfterGaps()
 	p.checkHealth()

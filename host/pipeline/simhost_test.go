@@ -80,7 +80,7 @@ func (s *sim) configure(role Role) (*simHost, Config) {
 	caps.Replayable, caps.HoldsUntilClose = len(h.lanes) > 0, sink.hold
 	caps.Bulk = s.roll(who+"/bulk", 4) > 0
 	cfg := Config{Name: "p", Owner: h.name, Source: simSource{h}, Sink: sink, SinkCaps: caps, Role: role,
-		SourceCaps: sdk.Capabilities{Position: sdk.PositionBroker}, MemoryBudget: h.limit,
+		SourceCaps: sdk.Capabilities{Position: sdk.PositionBroker, CostlyCommits: s.roll(who+"/commits", 3) > 0}, MemoryBudget: h.limit,
 		MaxAckDelay: s.withinLocked(who, 20*time.Second), OnGap: GapContinue, Logger: slog.New(simEars{s, h.name}), Granularity: pick(s, sdk.GranularityBatch, sdk.GranularityRecord),
 		Recovery: s.recovery(who)}
 	if s.roll(who+"/topics", 3) == 0 {

@@ -1450,7 +1450,9 @@ type Capabilities struct {
 	// Of a source: the earliest position of a stream never changes.
 	KeepsStart bool `protobuf:"varint,42,opt,name=keeps_start,json=keepsStart,proto3" json:"keeps_start,omitempty"`
 	// Of a sink that keeps windows: it serves many of them in one call.
-	Bulk          bool `protobuf:"varint,43,opt,name=bulk,proto3" json:"bulk,omitempty"`
+	Bulk bool `protobuf:"varint,43,opt,name=bulk,proto3" json:"bulk,omitempty"`
+	// Of a source: each commit is a write at its server, and reading does not wait for it.
+	CostlyCommits bool `protobuf:"varint,45,opt,name=costly_commits,json=costlyCommits,proto3" json:"costly_commits,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1705,6 +1707,13 @@ func (x *Capabilities) GetKeepsStart() bool {
 func (x *Capabilities) GetBulk() bool {
 	if x != nil {
 		return x.Bulk
+	}
+	return false
+}
+
+func (x *Capabilities) GetCostlyCommits() bool {
+	if x != nil {
+		return x.CostlyCommits
 	}
 	return false
 }
@@ -8647,7 +8656,7 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x11ConfigureResponse\x128\n" +
 	"\fcapabilities\x18\x01 \x01(\v2\x14.twg.v1.CapabilitiesR\fcapabilities\x124\n" +
 	"\vdiagnostics\x18\x02 \x03(\v2\x12.twg.v1.DiagnosticR\vdiagnostics\x12\x1a\n" +
-	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\xb2\b\n" +
+	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\xd9\b\n" +
 	"\fCapabilities\x122\n" +
 	"\bposition\x18\x01 \x01(\x0e2\x16.twg.v1.PositionRegimeR\bposition\x12&\n" +
 	"\x06origin\x18\x02 \x01(\x0e2\x0e.twg.v1.OriginR\x06origin\x12\x18\n" +
@@ -8689,7 +8698,8 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"answerTime\x12\x1f\n" +
 	"\vkeeps_start\x18* \x01(\bR\n" +
 	"keepsStart\x12\x12\n" +
-	"\x04bulk\x18+ \x01(\bR\x04bulk\"=\n" +
+	"\x04bulk\x18+ \x01(\bR\x04bulk\x12%\n" +
+	"\x0ecostly_commits\x18- \x01(\bR\rcostlyCommits\"=\n" +
 	"\n" +
 	"AnswerTime\x12\x15\n" +
 	"\x06max_ms\x18\x01 \x01(\x03R\x05maxMs\x12\x18\n" +

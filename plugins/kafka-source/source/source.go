@@ -56,7 +56,7 @@ func (s *Source) Configure(settings sdk.Settings) (sdk.Capabilities, sdk.Diagnos
 	if set.storeManaged() {
 		caps.Position = sdk.PositionStore
 	} else {
-		caps.Shares = set.shares()
+		caps.Shares, caps.CostlyCommits = set.shares(), true
 	}
 	return caps, diags
 }

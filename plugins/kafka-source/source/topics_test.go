@@ -114,4 +114,7 @@ func TestShares(t *testing.T) {
 	if named := caps(`{"brokers": ["a:1"], "topics": ["x"], "partitions": ["0"]}`); named.Shares != nil {
 		t.Errorf("named partitions are shared with nobody: %q", named.Shares)
 	}
+	if !caps(`{"brokers": ["a:1"], "topics": ["x"], "group": "g"}`).CostlyCommits {
+		t.Error("a group's commits are not declared costly")
+	}
 }
