@@ -148,11 +148,11 @@ func TestTypedRetryIsJudgedAgainstEachLaterChange(t *testing.T) {
 		later  []event
 		want   string
 	}{
-		"a tombstone before":   {"select", del(1), []event{del(1, nil, nil, 1)}, "1|5"},
-		"a newer one before":   {"select", del(1, nil, nil, 9), []event{del(1, nil, nil, 1)}, "1|5"},
-		"a newer one between":  {"select", del(1), []event{del(1, nil, nil, 9), del(1, nil, nil, 1)}, ""},
-		"no origin columns":    {"create table $T (id bigint primary key)", put(1, 1), []event{put(1, 2, nil, 1)}, "1|5"},
-		"an earlier layout": {earlierDeleted, del(1), []event{del(1, nil, nil, 1)}, "1|5"},
+		"a tombstone before":  {"select", del(1), []event{del(1, nil, nil, 1)}, "1|5"},
+		"a newer one before":  {"select", del(1, nil, nil, 9), []event{del(1, nil, nil, 1)}, "1|5"},
+		"a newer one between": {"select", del(1), []event{del(1, nil, nil, 9), del(1, nil, nil, 1)}, ""},
+		"no origin columns":   {"create table $T (id bigint primary key)", put(1, 1), []event{put(1, 2, nil, 1)}, "1|5"},
+		"an earlier layout":   {earlierDeleted, del(1), []event{del(1, nil, nil, 1)}, "1|5"},
 	} {
 		events := slices.Concat([]event{undecodable, c.early, undecodable}, c.later)
 		for _, size := range []int{1, len(events)} {
