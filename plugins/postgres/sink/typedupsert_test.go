@@ -170,6 +170,15 @@ func TestTypedRetryIsJudgedAgainstEachLaterChange(t *testing.T) {
 	}
 }
 
+func TestTypedRetriedTombstoneOutlastsADeleteThatLost(t *testing.T) {
+	r := newTypedRig(t, "upsert")
+	r.addEventTime()
+	h := r.start()
+	h.write(0, put(1, 1, nil, 9), put(2, 1, nil, 9), undecodable, undecodable, del(1, nil, nil, 1), del(2), put(2, 2, nil, 1))
+	h.retry(2, del(1), del(2))
+	r.want(amounts, "2|2")
+}
+
 // earlierDeleted has room for one note of each key and stream.
 const earlierDeleted = `create table $T_deleted (key_id uuid, key text not null, cluster text, topic text, incarnation text, partition integer,
 	position bigint not null, timestamp_ms bigint not null, event_time bigint, primary key (key_id, cluster, topic, incarnation, partition))`

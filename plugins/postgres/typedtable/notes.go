@@ -73,7 +73,7 @@ func (w *Writer) insertNotes(ctx context.Context, t *target, rows []row) error {
 	for _, n := range notesOf(rows) {
 		a.add(n)
 	}
-	_, err := w.conn.Exec(ctx, fmt.Sprintf(insertNotesSQL, t.deleted), pgx.QueryExecModeCacheDescribe,
+	_, err := w.conn.Exec(ctx, fmt.Sprintf(insertNotesSQL, t.deleted), pgx.QueryExecModeDescribeExec,
 		a.id, a.cluster, a.topic, a.incarnation, a.partition, a.position, a.key, a.timestamp, a.time)
 	return err
 }

@@ -66,10 +66,14 @@ func retried(pieces []*Piece) map[[16]byte]record {
 }
 
 func (w *Writer) dropOvertaken(ctx context.Context, k *work, t *target) error {
-	overtaken, err := w.overtaken(ctx, t, filter(k.rows, func(r row) bool { return r.target == t && r.piece.retries() }))
+	overtaken, err := w.overtaken(ctx, t, filter(k.rows, func(r row) bool { return r.target == t && r.piece.retries() && r.needsNotes() }))
 	k.rows = slices.DeleteFunc(k.rows, func(r row) bool { return overtaken[r] })
 	return err
 }
+
+// needsNotes is false for a tombstone that the stored row's position decides on. A later
+// delete may be noted although it lost to that row.
+func (r row) needsNotes() bool { return !r.target.tracked || !r.deletes() || r.version().timed }
 
 // overtaken finds the rows that a note overtakes.
 func (w *Writer) overtaken(ctx context.Context, t *target, rows []row) (map[row]bool, error) {
