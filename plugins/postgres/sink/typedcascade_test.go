@@ -63,23 +63,54 @@ func TestTypedUpsertKeepsTheOrderBetweenTablesThatCascade(t *testing.T) {
 	})
 }
 
-func TestTypedUpsertShowsADeleteTriggerEveryRow(t *testing.T) {
-	r := newTypedRig(t, "upsert")
-	h := r.start()
-	r.query(`alter table $T add gone boolean default false;
-		create function mark() returns trigger language plpgsql as 'begin update $T set gone = true where id = old.id; return null; end';
-		create trigger mark before delete on $T for each row execute function mark()`)
-	h.write(0, put(1, 1), del(1))
-	r.want("select id, amount, gone from $T", "1|1|t")
+func TestTypedUpsertLetsATableMarkWhatItDeletes(t *testing.T) {
+	root := newTypedRig(t, "upsert")
+	for name, sql := range map[string]string{
+		"by trigger": `create function mark() returns trigger language plpgsql as 'begin update $T set gone = true where id = old.id; return null; end';
+			create trigger mark before delete on $T for each row execute function mark()`,
+		"by rule": "create rule mark as on delete to $T do instead update $T set gone = true where id = old.id",
+	} {
+		root.sub(name, func(r *typedRig) {
+			r.query("create table $T (id bigint primary key, gone boolean default false)")
+			h := r.start()
+			r.query(sql)
+			h.write(0, put(1, 1), del(1))
+			r.want("select id, amount, gone from $T", "1|1|t")
+		})
+	}
 }
 
-// Many tools declare every foreign key so. Statements are counted by a trigger.
-func TestTypedUpsertStaysInBulkWhereNothingCascades(t *testing.T) {
-	r := newTypedRig(t, "upsert", "create sequence statements")
-	h := r.start()
-	r.query(`create table child (parent bigint references $T on update cascade on delete restrict, other bigint references $T);
-		create function tally() returns trigger language plpgsql as 'begin perform nextval(''statements''); return null; end';
-		create trigger tally after insert on $T execute function tally()`)
-	h.write(0, append(puts(0, 100), del(200))...)
-	r.want("select last_value, (select count(*) from $T) from statements", "1|100")
+func TestTypedUpsertTakesFewStatements(t *testing.T) {
+	const tally = `create sequence $T_inserts;
+		create function $T_tally() returns trigger language plpgsql as 'begin perform nextval(''$T_inserts''); return null; end';
+		create trigger tally after insert on $T execute function $T_tally()`
+	hot := slices.Repeat([]event{put(1, 1)}, 100)
+	root := newTypedRig(t, "upsert")
+	for name, c := range map[string]struct {
+		action string
+		events []event
+		want   string // insert statements, rows, and the sum of their amounts
+	}{
+		"nothing cascades":     {"on update cascade on delete restrict", append(puts(0, 100), del(200)), "1|100|4950"},
+		"nothing is deleted":   {"on delete cascade", puts(0, 100), "1|100|4950"},
+		"around a cascade":     {"on delete cascade", slices.Concat(hot, []event{del(2)}, hot), "2|1|1"},
+		"falling event times":  {"", falling(3), "3|70|210"},
+		"more of them to come": {"", falling(5), "74|70|350"},
+	} {
+		root.sub(name, func(r *typedRig) {
+			r.addEventTime()
+			h := r.start()
+			r.query(tally + "; create table $T_child (parent bigint references $T " + c.action + ")")
+			h.write(0, c.events...)
+			r.want("select (select last_value from $T_inserts), count(*), sum(amount) from $T", c.want)
+		})
+	}
+}
+
+// falling has n rows for each of 70 keys, with an event time and amount from n down.
+func falling(n int) (out []event) {
+	for i := range 70 * n {
+		out = append(out, put(i%70, n-i/70, nil, n-i/70))
+	}
+	return out
 }

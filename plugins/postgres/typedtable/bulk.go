@@ -12,24 +12,38 @@ import (
 // stageFrom is the number of rows from which a staging table pays.
 const stageFrom = 64
 
+// maxStages bounds a table's staging tables in one transaction, since each holds locks.
+const maxStages = 4
+
 // bulk writes the rows of one table, and fails if it refuses any.
-func (w *Writer) bulk(ctx context.Context, t *target, rows []row) (err error) {
-	if t.takesCopy() {
+func (w *Writer) bulk(ctx context.Context, t *target, rows []row) error {
+	switch {
+	case t.takesCopy():
 		return w.copy(ctx, t, fmt.Sprintf("copy %s (%s) from stdin (format binary)", t.name, list(t.written(), field.quoted)), rows)
+	case t.upsert:
+		return w.upsert(ctx, t, rows)
+	case len(rows) < stageFrom:
+		return w.sendAll(ctx, rows)
 	}
-	var rest []row
-	if t.upsert {
-		if rows, rest, err = t.fold(rows); err != nil {
+	return w.copy(ctx, t, w.stageSQL(t, rows), rows)
+}
+
+// upsert writes each key's first row, then its second, and so on while that pays.
+func (w *Writer) upsert(ctx context.Context, t *target, rows []row) error {
+	for range maxStages {
+		first, rest, err := t.fold(rows)
+		if err != nil {
 			return err
 		}
+		if len(first) < stageFrom {
+			return w.sendAll(ctx, slices.Concat(first, rest))
+		}
+		if err := w.copy(ctx, t, w.stageSQL(t, first), first); err != nil {
+			return err
+		}
+		rows = rest
 	}
-	if len(rows) < stageFrom {
-		return w.sendAll(ctx, slices.Concat(rows, rest))
-	}
-	if err := w.copy(ctx, t, w.stageSQL(t, rows), rows); err != nil {
-		return err
-	}
-	return w.sendAll(ctx, rest)
+	return w.sendAll(ctx, rows)
 }
 
 func (t *target) takesCopy() bool {

@@ -22,7 +22,7 @@ type cascades struct {
 const cascadesSQL = `with acting as (select * from pg_trigger
 		where tgrelid = any(array(select relid::oid from pg_partition_tree($1::oid)) || $1::oid)
 		and tgfoid not in ('"RI_FKey_noaction_del"'::regproc, '"RI_FKey_restrict_del"'::regproc))
-	select exists (select from acting where tgtype & 8 = 8),
+	select exists (select from acting where tgtype & 8 = 8) or (select relhasrules from pg_class where oid = $1::oid),
 		array(select distinct attname::text from acting join pg_constraint k on k.oid = tgconstraint and confrelid = tgrelid
 			join pg_attribute on attrelid = tgrelid and attnum = any(confkey) where confupdtype in ('c', 'n', 'd'))`
 
@@ -30,18 +30,46 @@ func (r *relation) readCascades(ctx context.Context, conn *pgx.Conn) error {
 	return conn.QueryRow(ctx, cascadesSQL, r.oid).Scan(&r.cascades.onDelete, &r.cascades.onUpdate)
 }
 
-// mayCascade reports that the rows must be written in the order of their records.
-func (k *work) mayCascade() bool {
-	return slices.ContainsFunc(k.targets, func(t *target) bool {
-		return t.upsert && (t.updatesCascade() || t.rel.cascades.onDelete && k.deletesFrom(t))
+// updatesCascade passes over the key, which an upsert never changes.
+func (t *target) updatesCascade() bool {
+	return slices.ContainsFunc(t.rel.cascades.onUpdate, func(name string) bool {
+		return !slices.ContainsFunc(t.keys, func(k field) bool { return k.name == name })
 	})
 }
 
-// updatesCascade passes over the key, which an upsert never changes.
-func (t *target) updatesCascade() bool {
-	return slices.ContainsFunc(t.rel.cascades.onUpdate, func(name string) bool { return !slices.Contains(namesOf(t.keys), name) })
+func (r row) mayCascade() bool {
+	if r.deletes() {
+		return r.target.rel.cascades.onDelete
+	}
+	return r.target.updatesCascade()
 }
 
-func (k *work) deletesFrom(t *target) bool {
-	return slices.ContainsFunc(k.rows, func(r row) bool { return r.target == t && r.deletes() })
+// sendInOrder lets no row pass one that may cascade. Those between are still folded:
+// the server takes ever longer over each further version of a row in one transaction.
+func (w *Writer) sendInOrder(ctx context.Context, k *work) (err error) {
+	var out []row
+	from := 0
+	for i, r := range k.rows {
+		if r.mayCascade() {
+			if out, err = k.appendFolded(out, k.rows[from:i]); err != nil {
+				return err
+			}
+			out, from = append(out, r), i+1
+		}
+	}
+	if out, err = k.appendFolded(out, k.rows[from:]); err != nil {
+		return err
+	}
+	return w.sendAll(ctx, out)
+}
+
+func (k *work) appendFolded(out, rows []row) ([]row, error) {
+	for _, t := range k.targets {
+		first, rest, err := t.fold(filter(rows, func(r row) bool { return r.target == t }))
+		if err != nil {
+			return nil, err
+		}
+		out = append(append(out, first...), rest...)
+	}
+	return out, nil
 }

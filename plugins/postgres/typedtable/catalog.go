@@ -44,9 +44,12 @@ func (r *relation) column(name string) *column {
 // mayDropSQL looks for a trigger that runs before each row. Partitions may have their own.
 const mayDropSQL = `(c.relkind = 'p' or exists (select from pg_trigger where tgrelid = c.oid and tgtype & 3 = 3))`
 
-// signatureSQL changes with everything that the way of writing table c depends on.
-const signatureSQL = `encode(sha256(textsend(concat_ws(' ', c.oid, c.relpersistence, row_security_active(c.oid), ` + mayDropSQL + `,
+// signatureSQL changes with everything that the way of writing table c depends on. Before
+// PostgreSQL 15, a foreign key to a partitioned table shows only among its dependents.
+const signatureSQL = `encode(sha256(textsend(concat_ws(' ', c.oid, c.relpersistence, c.relhasrules, row_security_active(c.oid), ` + mayDropSQL + `,
 	(select array_agg((tgfoid, tgtype, tgconstraint) order by oid) from pg_trigger where tgrelid = c.oid),
+	(select array_agg(objid order by objid) from pg_depend
+		where refclassid = 'pg_class'::regclass and refobjid = c.oid and refobjsubid > 0 and classid = 'pg_constraint'::regclass),
 	(select array_agg((attname, atttypid, atttypmod, attcollation, attnotnull, atthasdef, attgenerated) order by attnum)
 		from pg_attribute where attrelid = c.oid and attnum > 0)))), 'hex')`
 

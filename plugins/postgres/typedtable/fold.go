@@ -4,7 +4,7 @@ import "slices"
 
 // fold leaves out the rows that make no difference to the table in the end. Most
 // keys are left with one row. first has each key's first one, so one statement can
-// write them all; the rest must follow one by one.
+// write them all; the rest must follow.
 func (t *target) fold(rows []row) (first, rest []row, err error) {
 	if !t.foldable() {
 		return nil, rows, nil

@@ -96,8 +96,8 @@ func (w *Writer) writeRows(ctx context.Context, k *work, careful bool) (Kept, er
 		}
 		return k.refuse(causes)
 	}
-	if k.mayCascade() {
-		return nil, w.sendAll(ctx, k.rows)
+	if w.cfg.Upsert && slices.ContainsFunc(k.rows, row.mayCascade) {
+		return nil, w.sendInOrder(ctx, k)
 	}
 	for _, t := range k.targets {
 		if err := w.bulk(ctx, t, k.rowsOf(t)); err != nil {
