@@ -152,7 +152,6 @@ func TestTypedRetryIsJudgedAgainstEachLaterChange(t *testing.T) {
 		"a newer one before":  {"select", del(1, nil, nil, 9), []event{del(1, nil, nil, 1)}, "1|5"},
 		"a newer one between": {"select", del(1), []event{del(1, nil, nil, 9), del(1, nil, nil, 1)}, ""},
 		"no origin columns":   {"create table $T (id bigint primary key)", put(1, 1), []event{put(1, 2, nil, 1)}, "1|5"},
-		"an earlier layout":   {earlierDeleted, del(1), []event{del(1, nil, nil, 1)}, "1|5"},
 	} {
 		events := slices.Concat([]event{undecodable, c.early, undecodable}, c.later)
 		for _, size := range []int{1, len(events)} {
@@ -179,9 +178,17 @@ func TestTypedRetriedTombstoneOutlastsADeleteThatLost(t *testing.T) {
 	r.want(amounts, "2|2")
 }
 
-// earlierDeleted has room for one note of each key and stream.
-const earlierDeleted = `create table $T_deleted (key_id uuid, key text not null, cluster text, topic text, incarnation text, partition integer,
-	position bigint not null, timestamp_ms bigint not null, event_time bigint, primary key (key_id, cluster, topic, incarnation, partition))`
+func TestTypedNotesOutlastTheChangeOfTheirKey(t *testing.T) {
+	r := newTypedRig(t, "upsert")
+	r.addEventTime()
+	r.start().write(0, undecodable, del(1))
+	r.query("alter table $T_deleted drop constraint $T_deleted_pkey, add primary key (key_id, cluster, topic, incarnation, partition)")
+	h := r.start()
+	h.write(2, del(1, nil, nil, 1))
+	r.want("select position from $T_deleted order by 1", "1 2")
+	h.retry(0, put(1, 5, nil, 5))
+	r.want(amounts, "")
+}
 
 func TestTypedNotesThatDecideNothingAreNotKept(t *testing.T) {
 	r := newTypedRig(t, "upsert")
@@ -191,6 +198,16 @@ func TestTypedNotesThatDecideNothingAreNotKept(t *testing.T) {
 	r.want("select position from $T_deleted order by 1", "2 3 4")
 	h.write(5, del(1))
 	r.want("select position from $T_deleted order by 1", "4 5")
+}
+
+func TestTypedNotesAreKeptIfLaterOnesHaveOlderTimestamps(t *testing.T) {
+	r := newTypedRig(t, "upsert")
+	h := r.start()
+	h.on(streamB).write(0, undecodable, undecodable)
+	h.write(0, del(1).at(60), del(1).at(40), del(2).at(60))
+	h.write(3, del(2).at(40))
+	h.on(streamB).retry(0, put(1, 1).at(50), put(2, 1).at(50))
+	r.want(amounts, "")
 }
 
 func TestTypedRetryWaitsForADeleteUnderWay(t *testing.T) {

@@ -3,8 +3,6 @@ package typedtable
 import (
 	"context"
 	"slices"
-
-	"github.com/jackc/pgx/v5"
 )
 
 // Writing in bulk goes table by table, deletes first, and leaves rows out. A wrong order
@@ -26,20 +24,23 @@ const cascadesSQL = `with acting as (select * from pg_trigger
 		array(select distinct attname::text from acting join pg_constraint k on k.oid = tgconstraint and confrelid = tgrelid
 			join pg_attribute on attrelid = tgrelid and attnum = any(confkey) where confupdtype in ('c', 'n', 'd'))`
 
-func (r *relation) readCascades(ctx context.Context, conn *pgx.Conn) error {
-	return conn.QueryRow(ctx, cascadesSQL, r.oid).Scan(&r.cascades.onDelete, &r.cascades.onUpdate)
+func (w *Writer) readCascades(ctx context.Context, t *target) error {
+	if !t.upsert {
+		return nil
+	}
+	return w.conn.QueryRow(ctx, cascadesSQL, t.rel.oid).Scan(&t.cascades.onDelete, &t.cascades.onUpdate)
 }
 
 // updatesCascade passes over the key, which an upsert never changes.
 func (t *target) updatesCascade() bool {
-	return slices.ContainsFunc(t.rel.cascades.onUpdate, func(name string) bool {
+	return slices.ContainsFunc(t.cascades.onUpdate, func(name string) bool {
 		return !slices.ContainsFunc(t.keys, func(k field) bool { return k.name == name })
 	})
 }
 
 func (r row) mayCascade() bool {
 	if r.deletes() {
-		return r.target.rel.cascades.onDelete
+		return r.target.cascades.onDelete
 	}
 	return r.target.updatesCascade()
 }

@@ -21,7 +21,6 @@ type relation struct {
 	triggered bool
 	// mayDrop says that a trigger may skip a row.
 	mayDrop   bool
-	cascades  cascades
 	signature string
 	columns   []column
 }
@@ -73,9 +72,6 @@ func describe(ctx context.Context, conn *pgx.Conn, name string) (*relation, erro
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil, nil
 	} else if err != nil {
-		return nil, err
-	}
-	if err := r.readCascades(ctx, conn); err != nil {
 		return nil, err
 	}
 	return r, r.readColumns(ctx, conn)

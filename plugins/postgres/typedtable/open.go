@@ -55,7 +55,7 @@ func (w *Writer) open(ctx context.Context, t *target) error {
 	if err := w.exec(ctx, "set local lock_timeout = '2s'"); err != nil {
 		return err
 	}
-	for _, step := range []func(context.Context, *target) error{w.migrate, w.examine, w.checkKey, w.prepare, w.tryRefused, w.tryDeleted} {
+	for _, step := range []func(context.Context, *target) error{w.migrate, w.examine, w.checkKey, w.readCascades, w.prepare, w.tryRefused, w.tryDeleted} {
 		if err := step(ctx, t); err != nil {
 			return err
 		}

@@ -28,6 +28,7 @@ type target struct {
 	tracked bool
 	// ownColumns says that the table has columns which only a delete resets.
 	ownColumns bool
+	cascades   cascades // none unless upsert
 	// put, patch and remove name the prepared statements for one row.
 	put, patch, remove string
 }

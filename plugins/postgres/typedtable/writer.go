@@ -96,7 +96,7 @@ func (w *Writer) writeRows(ctx context.Context, k *work, careful bool) (Kept, er
 		}
 		return k.refuse(causes)
 	}
-	if w.cfg.Upsert && slices.ContainsFunc(k.rows, row.mayCascade) {
+	if slices.ContainsFunc(k.rows, row.mayCascade) {
 		return nil, w.sendInOrder(ctx, k)
 	}
 	for _, t := range k.targets {
