@@ -9,6 +9,10 @@ import (
 // credit is how much one side may still send: bytes and, where batches are
 // counted too, batches. While both are positive one batch may overdraw.
 type credit struct {
+	// first is full while somebody is served; the others wait in order of arrival. If
+	// all were woken together, the scheduler would favour the same one each time.
+	first chan struct{}
+
 	mu      sync.Mutex
 	bytes   int64
 	batches int64
@@ -18,7 +22,7 @@ type credit struct {
 // newCredit starts with nothing. Without batches counted there are always
 // enough of them.
 func newCredit(countBatches bool) *credit {
-	c := &credit{changed: make(chan struct{})}
+	c := &credit{first: make(chan struct{}, 1), changed: make(chan struct{})}
 	if !countBatches {
 		c.batches = math.MaxInt64 / 2
 	}
@@ -60,6 +64,47 @@ func (c *credit) spend(n int64) bool {
 // wait blocks until there is credit and returns the bytes that are left.
 // Either context ends it.
 func (c *credit) wait(ctx, life context.Context) (int64, error) {
+	if err := c.queue(ctx, life); err != nil {
+		return 0, err
+	}
+	defer c.leave()
+	return c.awaitPositive(ctx, life)
+}
+
+// take waits for credit and spends it.
+func (c *credit) take(ctx, life context.Context, n int64) error {
+	if err := c.queue(ctx, life); err != nil {
+		return err
+	}
+	defer c.leave()
+	for !c.spend(n) {
+		if _, err := c.awaitPositive(ctx, life); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// queue returns when those who came earlier have left. Contexts end only a wait.
+func (c *credit) queue(ctx, life context.Context) error {
+	select {
+	case c.first <- struct{}{}:
+		return nil
+	default:
+	}
+	select {
+	case c.first <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	case <-life.Done():
+		return context.Cause(life)
+	}
+}
+
+func (c *credit) leave() { <-c.first }
+
+func (c *credit) awaitPositive(ctx, life context.Context) (int64, error) {
 	for {
 		c.mu.Lock()
 		bytes, open, changed := c.bytes, c.bytes > 0 && c.batches > 0, c.changed
@@ -73,18 +118,6 @@ func (c *credit) wait(ctx, life context.Context) (int64, error) {
 			return 0, context.Cause(ctx)
 		case <-life.Done():
 			return 0, context.Cause(life)
-		}
-	}
-}
-
-// take waits for credit and spends it.
-func (c *credit) take(ctx, life context.Context, n int64) error {
-	for {
-		if _, err := c.wait(ctx, life); err != nil {
-			return err
-		}
-		if c.spend(n) {
-			return nil
 		}
 	}
 }

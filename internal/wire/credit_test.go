@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"math"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 )
@@ -75,4 +76,54 @@ func TestCreditThatIsNone(t *testing.T) {
 	if c.spend(5); !c.spend(1) {
 		t.Error("much credit is not enough")
 	}
+}
+
+// Readers that always have more, and ask before each batch as sources do, take turns.
+func TestCreditGoesInOrderOfArrival(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const readers, rounds = 5, 200
+		c := newCredit(false)
+		var sent [readers]atomic.Int64
+		for i := range sent {
+			go readWhileGranted(t.Context(), c, &sent[i])
+			synctest.Wait()
+		}
+		for range readers * rounds {
+			_ = c.add(1, 0)
+			synctest.Wait()
+		}
+		for i := range sent {
+			if n := sent[i].Load(); n < rounds/2 {
+				t.Errorf("reader %d has sent %d batches, want about %d", i, n, rounds)
+			}
+		}
+	})
+}
+
+func readWhileGranted(ctx context.Context, c *credit, sent *atomic.Int64) {
+	for {
+		if _, err := c.wait(ctx, ctx); err != nil || c.take(ctx, ctx, 1) != nil {
+			return
+		}
+		sent.Add(1)
+	}
+}
+
+func TestCreditPassesOverThoseWhoGaveUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCredit(false)
+		impatient, giveUp := context.WithCancel(t.Context())
+		var sent [3]atomic.Int64
+		for i, ctx := range []context.Context{impatient, impatient, t.Context()} {
+			go readWhileGranted(ctx, c, &sent[i])
+			synctest.Wait()
+		}
+		giveUp()
+		synctest.Wait()
+		_ = c.add(3, 0)
+		synctest.Wait()
+		if n := sent[2].Load(); n != 3 {
+			t.Errorf("the reader that is left has sent %d batches, want 3", n)
+		}
+	})
 }
