@@ -144,6 +144,8 @@ func (d *Dialer) login(ctx context.Context) (*pgx.Conn, error) {
 	}
 	cfg.ConnectTimeout, cfg.DialFunc = d.opt.ConnectTimeout, socket.Dialing(cfg.DialFunc)
 	cfg.ValidateConnect = pgconn.ValidateConnectTargetSessionAttrsReadWrite
+	// The statements rely on the server's describing their parameters, whatever the DSN asks of the driver.
+	cfg.DefaultQueryExecMode, cfg.StatementCacheCapacity = pgx.QueryExecModeCacheStatement, 512
 	delete(cfg.RuntimeParams, "synchronous_commit")
 	cfg.RuntimeParams["client_encoding"] = "UTF8"
 	if cfg.RuntimeParams["application_name"] == "" {

@@ -80,3 +80,18 @@ func TestNothingIsCommittedWithoutSynchronousCommit(t *testing.T) {
 		t.Error("the row was committed")
 	}
 }
+
+// People copy these from programs that share a pooler's backends.
+func TestDriverOptionsInTheDSNChangeNothing(t *testing.T) {
+	root := newTypedRig(t, "upsert")
+	for _, option := range []string{"default_query_exec_mode=simple_protocol", "default_query_exec_mode=exec", "statement_cache_capacity=0",
+		"default_query_exec_mode=cache_describe&description_cache_capacity=0"} {
+		root.sub(option, func(r *typedRig) {
+			r.dsn += "&" + option
+			h := r.start(streamA)
+			h.write(0, undecodable, put(1, 1), del(2))
+			h.retry(0, put(3, 3))
+			r.want(amounts, "1|1 3|3")
+		})
+	}
+}
