@@ -12,9 +12,10 @@ import (
 
 // While a record may still be retried, TABLE_deleted has the versions of each key
 // that the table itself cannot tell: of deleted keys, and of all keys if rows have
-// no position. Keys are text there, so a change of their type does not touch it.
+// no position or a trigger has kept theirs from advancing. Keys are text there, so
+// a change of their type does not touch it.
 const (
-	deletedLayout = `key_id uuid, key text not null, ` + streamLayout + `, event_time bigint, primary key (` + deletedKey + `)`
+	deletedLayout = `key_id uuid, key text not null, ` + streamLayout + `, event_time bigint, is_put boolean, primary key (` + deletedKey + `)`
 	deletedKey    = keyInStream + `, position`
 	keyInStream   = `key_id, cluster, topic, incarnation, partition`
 )
@@ -46,11 +47,9 @@ func (w *Writer) awaitedSQL(ctx context.Context, t *target) (sql string, err err
 }
 
 func (w *Writer) noteDeleted(ctx context.Context, t *target, rows []row) error {
-	if t.tracked {
-		rows = filter(rows, row.deletes)
-	}
-	if len(rows) == 0 {
-		return nil
+	rows, err := w.untold(ctx, t, rows)
+	if err != nil || len(rows) == 0 {
+		return err
 	}
 	sql, err := w.awaitedSQL(ctx, t)
 	if err != nil {
@@ -63,6 +62,17 @@ func (w *Writer) noteDeleted(ctx context.Context, t *target, rows []row) error {
 	return w.insertNotes(ctx, t, rows)
 }
 
+// untold returns the rows whose version the table may not show.
+func (w *Writer) untold(ctx context.Context, t *target, rows []row) ([]row, error) {
+	if !t.tracked || len(rows) == 0 {
+		return rows, nil
+	}
+	if skipped, err := w.skippedUpdate(ctx, t); err != nil || skipped {
+		return rows, err
+	}
+	return filter(rows, row.deletes), nil
+}
+
 // clearDeleted removes the notes once no record is awaited. Going by ctid spares
 // one that another transaction renews meanwhile, for a record it has just refused.
 func (w *Writer) clearDeleted(ctx context.Context, t *target) error {
@@ -71,6 +81,19 @@ func (w *Writer) clearDeleted(ctx context.Context, t *target) error {
 		return err
 	}
 	return w.exec(ctx, "delete from "+t.deleted+" where ctid = any(array(select ctid from "+t.deleted+" where not ("+awaited+") for update skip locked))")
+}
+
+// upgradeDeletedSQL is empty unless TABLE_deleted has one of twg's earlier layouts.
+func (w *Writer) upgradeDeletedSQL(ctx context.Context, t *target) (string, error) {
+	rel, err := describe(ctx, w.conn, t.deleted)
+	if err != nil || rel == nil || rel.column("key_id") == nil {
+		return "", err
+	}
+	sql, err := w.rekeyDeletedSQL(ctx, t)
+	if rel.column("is_put") == nil {
+		sql += " alter table " + t.deleted + " add column is_put boolean;"
+	}
+	return sql, err
 }
 
 // rekeyDeletedSQL is empty unless TABLE_deleted has the earlier key, without the position.

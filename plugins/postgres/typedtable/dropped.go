@@ -1,6 +1,7 @@
 package typedtable
 
 import (
+	"context"
 	"fmt"
 	"strings"
 
@@ -22,11 +23,24 @@ func (t *target) dropped(tag pgconn.CommandTag, n int) bool {
 // droppedSQL runs an upsert, and selects the rows of source that it did not write
 // although the table has neither a newer row nor their values.
 func (t *target) droppedSQL(upsert, source string) string {
-	return fmt.Sprintf(`with written as (%[1]s returning %[2]s) select from %[3]s s where not s._twg_delete
-		and (select count(*) from written) < (select count(*) from %[3]s s where not s._twg_delete)
-		and not exists (select from written t where %[4]s)
-		and not exists (select from %[5]s t where %[4]s and (not (%[6]s) or %[7]s))`,
-		upsert, list(t.keys, field.quoted), source, t.sameKeySQL(), t.name, t.winsSQL("s"), t.sameValuesSQL())
+	return fmt.Sprintf(`with written as (%[1]s returning %[2]s),
+		passed as materialized (select * from %[3]s s where not s._twg_delete
+			and (select count(*) from written) < (select count(*) from %[3]s s where not s._twg_delete)
+			and not exists (select from written t where %[4]s))
+		select from passed s where not exists (select from %[5]s t where %[4]s and
+			case when not (%[6]s) then true when %[7]s then set_config('%[8]s', 'on', true) = 'on' end)`,
+		upsert, list(t.keys, field.quoted), source, t.sameKeySQL(), t.name, t.winsSQL("s"), t.sameValuesSQL(), skippedSetting)
+}
+
+// skippedSetting is on for the rest of a transaction once a trigger has skipped an
+// update that would have changed no value. That row keeps its earlier position.
+const skippedSetting = "twg.skipped_update"
+
+func (w *Writer) skippedUpdate(ctx context.Context, t *target) (skipped bool, err error) {
+	if t.rel.mayDrop {
+		err = w.conn.QueryRow(ctx, "select current_setting($1, true) is not distinct from 'on'", skippedSetting).Scan(&skipped)
+	}
+	return skipped, err
 }
 
 // sameValuesSQL compares all but numbers as text, because some types have no equality.

@@ -15,12 +15,13 @@ import (
 // an early tombstone and a late delete of an old event would undo a row that neither does.
 type note struct {
 	key string
+	put bool
 	version
 }
 
-// implies reports that v, which is later in old's stream, overtakes whatever old does.
-func (v version) implies(old version) bool {
-	return v.timestamp >= old.timestamp && (!v.timed || old.timed && v.time >= old.time)
+// implies reports that n overtakes whatever old does, which is of its key and stream.
+func (n note) implies(old note) bool {
+	return n.position >= old.position && n.timestamp >= old.timestamp && (n.put || !old.put) && (!n.timed || old.timed && n.time >= old.time)
 }
 
 // notesOf leaves out most notes that a later one implies.
@@ -29,11 +30,11 @@ func notesOf(rows []row) (out []note) {
 		key    string
 		stream sdk.Stream
 	}
-	kept := make(map[place]version, len(rows))
+	kept := make(map[place]note, len(rows))
 	for _, r := range slices.Backward(rows) {
-		n := note{r.keyText(), r.version()}
-		if later, ok := kept[place{n.key, n.stream}]; !ok || later.position < n.position || !later.implies(n.version) {
-			kept[place{n.key, n.stream}], out = n.version, append(out, n)
+		n := note{r.keyText(), !r.deletes(), r.version()}
+		if later, ok := kept[place{n.key, n.stream}]; !ok || !later.implies(n) {
+			kept[place{n.key, n.stream}], out = n, append(out, n)
 		}
 	}
 	return out
@@ -46,6 +47,7 @@ type noteArrays struct {
 	partition                        []int32
 	position, timestamp              []int64
 	time                             []pgtype.Int8
+	put                              []bool
 }
 
 func (a *noteArrays) add(n note) {
@@ -53,19 +55,19 @@ func (a *noteArrays) add(n note) {
 	a.cluster, a.topic = append(a.cluster, n.stream.Cluster), append(a.topic, n.stream.Topic)
 	a.incarnation, a.partition = append(a.incarnation, n.stream.Incarnation), append(a.partition, n.stream.Partition)
 	a.position, a.timestamp = append(a.position, n.position), append(a.timestamp, n.timestamp)
-	a.time = append(a.time, pgtype.Int8{Int64: n.time, Valid: n.timed})
+	a.time, a.put = append(a.time, pgtype.Int8{Int64: n.time, Valid: n.timed}), append(a.put, n.put)
 }
 
 // insertNotesSQL also removes notes that the new ones imply. It looks only at a key's
 // latest, because a stream with falling event times leaves one for each record.
 const insertNotesSQL = `with n (` + noteColumns + `) as (select * from
-		unnest($1::uuid[], $2::text[], $3::text[], $4::text[], $5::integer[], $6::bigint[], $7::text[], $8::bigint[], $9::bigint[])),
-	implied as (delete from %[1]s where ctid = any(array(select d.ctid from n, lateral (select ctid, timestamp_ms, event_time from %[1]s
+		unnest($1::uuid[], $2::text[], $3::text[], $4::text[], $5::integer[], $6::bigint[], $7::text[], $8::bigint[], $9::bigint[], $10::boolean[])),
+	implied as (delete from %[1]s where ctid = any(array(select d.ctid from n, lateral (select ctid, timestamp_ms, event_time, is_put from %[1]s
 			where (` + keyInStream + `) = (n.key_id, n.cluster, n.topic, n.incarnation, n.partition) and position < n.position order by position desc limit 8) d
-		where n.timestamp_ms >= d.timestamp_ms and (n.event_time is null or n.event_time >= d.event_time))))
+		where n.timestamp_ms >= d.timestamp_ms and (n.is_put or not d.is_put) and (n.event_time is null or n.event_time >= d.event_time))))
 	insert into %[1]s (` + noteColumns + `) select * from n on conflict (` + deletedKey + `) do nothing`
 
-const noteColumns = deletedKey + ", key, timestamp_ms, event_time"
+const noteColumns = deletedKey + ", key, timestamp_ms, event_time, is_put"
 
 // insertNotes has its statement planned anew each time: the table is often empty at first.
 func (w *Writer) insertNotes(ctx context.Context, t *target, rows []row) error {
@@ -74,19 +76,20 @@ func (w *Writer) insertNotes(ctx context.Context, t *target, rows []row) error {
 		a.add(n)
 	}
 	_, err := w.conn.Exec(ctx, fmt.Sprintf(insertNotesSQL, t.deleted), pgx.QueryExecModeDescribeExec,
-		a.id, a.cluster, a.topic, a.incarnation, a.partition, a.position, a.key, a.timestamp, a.time)
+		a.id, a.cluster, a.topic, a.incarnation, a.partition, a.position, a.key, a.timestamp, a.time, a.put)
 	return err
 }
 
-func (w *Writer) readNotes(ctx context.Context, t *target, keys [][16]byte, visit func(key [16]byte, v version)) error {
-	rows, err := w.conn.Query(ctx, "select "+deletedKey+", timestamp_ms, event_time is not null, coalesce(event_time, 0) from "+t.deleted+" where key_id = any($1)", keys)
+// readNotes takes a note from before is_put for a put wherever puts were noted.
+func (w *Writer) readNotes(ctx context.Context, t *target, keys [][16]byte, visit func(key [16]byte, n note)) error {
+	rows, err := w.conn.Query(ctx, "select "+deletedKey+", timestamp_ms, event_time is not null, coalesce(event_time, 0), coalesce(is_put, $2) from "+t.deleted+" where key_id = any($1)", keys, !t.tracked)
 	if err != nil {
 		return err
 	}
 	var id [16]byte
-	var v version
-	_, err = pgx.ForEachRow(rows, []any{&id, &v.stream.Cluster, &v.stream.Topic, &v.stream.Incarnation, &v.stream.Partition, &v.position, &v.timestamp, &v.timed, &v.time}, func() error {
-		visit(id, v)
+	var n note
+	_, err = pgx.ForEachRow(rows, []any{&id, &n.stream.Cluster, &n.stream.Topic, &n.stream.Incarnation, &n.stream.Partition, &n.position, &n.timestamp, &n.timed, &n.time, &n.put}, func() error {
+		visit(id, n)
 		return nil
 	})
 	return err

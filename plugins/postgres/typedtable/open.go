@@ -114,8 +114,8 @@ func (w *Writer) missingSidesSQL(ctx context.Context, t *target) (sql string, er
 	case noDeleted:
 		return sql + " create table " + t.deleted + " (" + deletedLayout + ");", nil
 	}
-	rekey, err := w.rekeyDeletedSQL(ctx, t)
-	return sql + rekey, err
+	upgrade, err := w.upgradeDeletedSQL(ctx, t)
+	return sql + upgrade, err
 }
 
 func (w *Writer) examine(ctx context.Context, t *target) error {

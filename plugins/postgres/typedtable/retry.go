@@ -66,14 +66,10 @@ func retried(pieces []*Piece) map[[16]byte]record {
 }
 
 func (w *Writer) dropOvertaken(ctx context.Context, k *work, t *target) error {
-	overtaken, err := w.overtaken(ctx, t, filter(k.rows, func(r row) bool { return r.target == t && r.piece.retries() && r.needsNotes() }))
+	overtaken, err := w.overtaken(ctx, t, filter(k.rows, func(r row) bool { return r.target == t && r.piece.retries() }))
 	k.rows = slices.DeleteFunc(k.rows, func(r row) bool { return overtaken[r] })
 	return err
 }
-
-// needsNotes is false for a tombstone that the stored row's position decides on. A later
-// delete may be noted although it lost to that row.
-func (r row) needsNotes() bool { return !r.target.tracked || !r.deletes() || r.version().timed }
 
 // overtaken finds the rows that a note overtakes.
 func (w *Writer) overtaken(ctx context.Context, t *target, rows []row) (map[row]bool, error) {
@@ -82,15 +78,17 @@ func (w *Writer) overtaken(ctx context.Context, t *target, rows []row) (map[row]
 		id := keyID(r.keyText())
 		byKey[id] = append(byKey[id], r)
 	}
-	return out, w.readNotes(ctx, t, slices.Collect(maps.Keys(byKey)), func(id [16]byte, note version) {
+	return out, w.readNotes(ctx, t, slices.Collect(maps.Keys(byKey)), func(id [16]byte, n note) {
 		for _, r := range byKey[id] {
-			out[r] = out[r] || r.version().overtakenBy(note)
+			out[r] = out[r] || r.overtakenBy(n)
 		}
 	})
 }
 
-// overtakenBy reports that, had v come in its turn, the other would have undone it.
-func (v version) overtakenBy(other version) bool {
+// overtakenBy reports that, had r come in its turn, the noted change would have undone it.
+// A delete never stands in for a tombstone: it may have lost to a row that the tombstone removes.
+func (r row) overtakenBy(n note) bool {
+	v := r.version()
 	v.nanos = 0 // notes have none
-	return !v.follows(other) && v.compareTime(other) <= 0
+	return (n.put || !r.deletes() || v.timed) && !v.follows(n.version) && v.compareTime(n.version) <= 0
 }
