@@ -20,8 +20,10 @@ type reader struct {
 	root    root
 	dirs    *dirCache
 	buffers buffers
-	// mostHeld is maxHeld, but for tests.
+	// These are maxHeld and quantum, but for tests.
 	mostHeld int
+	quantum  int64
+
 	openFile func(path string) (*os.File, error)
 	troubles troubles
 
@@ -38,7 +40,7 @@ func (s *Source) open(set *Settings, log *slog.Logger, ev sdk.Events) *reader {
 	ctx, cancel := context.WithCancel(context.Background())
 	r := &reader{
 		set: set, log: log, events: ev, limits: ev.Limits(), table: newTable(ev.Limits().Wants), root: newRoot(set, s.readDir),
-		dirs: newDirCache(set, s.readDir), mostHeld: s.mostHeld, openFile: s.openFile,
+		dirs: newDirCache(set, s.readDir), mostHeld: s.mostHeld, quantum: s.quantum, openFile: s.openFile,
 		lookAgain: make(chan struct{}, 1), cancel: cancel,
 	}
 	r.wg.Go(func() { r.scan(ctx, s.mostPins) })

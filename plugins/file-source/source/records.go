@@ -23,7 +23,7 @@ func (p *pass) records(ctx context.Context) (more bool, err error) {
 			}
 			continue
 		}
-		if p.out.next()-p.out.tn.from >= quantum && !p.in.Compressed() {
+		if p.givesWay() {
 			return true, nil
 		}
 		p.take(r.Len)
@@ -31,6 +31,15 @@ func (p *pass) records(ctx context.Context) (more bool, err error) {
 			return false, err
 		}
 	}
+}
+
+// quantum is how much of a large file is read before others have their turn.
+const quantum = 8 << 20
+
+// givesWay is false for a compressed file, which would have to be expanded again, and
+// for one that is not followed, which nothing would keep open between its turns.
+func (p *pass) givesWay() bool {
+	return p.out.next()-p.out.tn.from >= p.quantum && p.set.Follow && !p.in.Compressed()
 }
 
 func (p *pass) record(ctx context.Context, r split.Record) error {

@@ -18,10 +18,6 @@ var (
 	errReplaced = errors.New("the file was replaced, or cut and begun anew")
 )
 
-// quantum is how much of a large file is read before others have their turn. A
-// compressed one is read to its end: it would have to be expanded again.
-const quantum = 64 << 20
-
 // serve reads one file after the other until ctx ends.
 func (r *reader) serve(ctx context.Context) {
 	p := newPass(r)

@@ -28,6 +28,7 @@ type Source struct {
 	// Tests replace these.
 	mostHeld int
 	mostPins int
+	quantum  int64
 	openFile func(path string) (*os.File, error)
 	readDir  readDir
 }
@@ -35,7 +36,7 @@ type Source struct {
 // New returns a source that logs to log; nil: to what is the default logger
 // when it is opened.
 func New(log *slog.Logger) *Source {
-	return &Source{log: log, mostHeld: maxHeld, mostPins: pinBudget(), openFile: content.OpenFile, readDir: os.ReadDir}
+	return &Source{log: log, mostHeld: maxHeld, mostPins: pinBudget(), quantum: quantum, openFile: content.OpenFile, readDir: os.ReadDir}
 }
 
 // Describe implements sdk.Plugin.

@@ -36,6 +36,7 @@ func TestWorld(t *testing.T) {
 			t.Parallel()
 			w := &world{t: t, rnd: rand.New(rand.NewPCG(seed, 4)), dir: t.TempDir(), h: newHost(t), want: map[string]bool{}}
 			w.h.limits.FrameRecords = 1 + w.rnd.IntN(5)
+			w.h.turnsOf([]int64{quantum, 1, 100}[seed%3])
 			w.start()
 			for range 60 {
 				w.step()
