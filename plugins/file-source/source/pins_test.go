@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -26,6 +27,30 @@ func TestFilesBeingWrittenAreKeptOpen(t *testing.T) {
 		running := openBelow(dir)
 		if h.close(); running != 2 || openBelow(dir) != 0 {
 			t.Errorf("%d files were open, and %d stay so", running, openBelow(dir))
+		}
+	})
+}
+
+func TestFilesStayOpenUntilTheReadersHaveEnded(t *testing.T) {
+	scene(t, "one is slow to end", func(t *testing.T, h *host, dir string) {
+		put(t, dir, "a.log", "one\n")
+		var opens atomic.Int32
+		release := make(chan struct{})
+		h.tune = func(s *Source) {
+			s.openFile = func(path string) (*os.File, error) {
+				if opens.Add(1) > 1 { // the first is the scanner's
+					<-release
+				}
+				return os.Open(path)
+			}
+		}
+		h.open(dir, logs).has()
+		go h.close()
+		elapse(time.Second)
+		closing := openBelow(dir)
+		close(release)
+		if elapse(time.Second); closing != 1 || openBelow(dir) != 0 {
+			t.Errorf("%d files were open for the reader, and %d stay so", closing, openBelow(dir))
 		}
 	})
 }

@@ -43,11 +43,12 @@ func (s *Source) open(set *Settings, log *slog.Logger, ev sdk.Events) *reader {
 		dirs: newDirCache(set, s.readDir), mostHeld: s.mostHeld, quantum: s.quantum, openFile: s.openFile,
 		lookAgain: make(chan struct{}, 1), cancel: cancel,
 	}
-	r.wg.Go(func() { r.scan(ctx, s.mostPins) })
-	r.wg.Go(func() { r.announce(ctx) })
+	var readers sync.WaitGroup
 	for range set.Readers {
-		r.wg.Go(func() { r.serve(ctx) })
+		readers.Go(func() { r.serve(ctx) })
 	}
+	r.wg.Go(func() { r.scan(ctx, s.mostPins, &readers) })
+	r.wg.Go(func() { r.announce(ctx) })
 	return r
 }
 

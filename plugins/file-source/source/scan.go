@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"sync"
 	"time"
 
 	"github.com/twg-io/twg/sdk"
@@ -60,7 +61,8 @@ type place struct {
 }
 
 // scan looks for files until ctx ends; once, if what is added does not count.
-func (r *reader) scan(ctx context.Context, mostPins int) {
+// Its pins outlast the readers that use them.
+func (r *reader) scan(ctx context.Context, mostPins int, readers *sync.WaitGroup) {
 	s := &scanner{reader: r, layout: newLayout(r.set), places: map[string]*place{}, shut: map[string]int{}, odd: map[string]int{}}
 	if r.set.Follow {
 		s.pins = pins{most: mostPins, inPlace: map[*place]struct{}{}}
@@ -69,7 +71,7 @@ func (r *reader) scan(ctx context.Context, mostPins int) {
 	if err := s.keepLooking(ctx); err != nil {
 		r.fail(ctx, err)
 	}
-	<-ctx.Done() // readers may still use the pins
+	readers.Wait()
 }
 
 func (s *scanner) keepLooking(ctx context.Context) error {
