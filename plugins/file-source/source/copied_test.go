@@ -181,6 +181,7 @@ func TestCopyIsFollowedToItsNextName(t *testing.T) {
 		l := &rotatedLog{t: t, h: h, dir: dir}
 		l.play("W+-WCW")
 		h.tune = func(s *Source) {
+			s.mostPins = 0
 			s.openFile = func(path string) (*os.File, error) {
 				if filepath.Base(path) == "a.log.1" {
 					_ = os.Rename(path, filepath.Join(dir, "a.log.2")) // only the first call finds it

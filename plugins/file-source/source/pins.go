@@ -4,6 +4,8 @@ import (
 	"os"
 	"slices"
 	"syscall"
+
+	"github.com/twg-io/twg/plugins/file-source/content"
 )
 
 // pins keeps followed files open, so that they can be read to their end whatever
@@ -67,6 +69,20 @@ func (k *pins) unpin(p *place) {
 func (k *pins) depart(p *place) {
 	delete(k.inPlace, p)
 	k.departed = append(k.departed, p)
+}
+
+// keepRotation keeps a rotated file open if there is room: the next rotation may compress it.
+func (k *pins) keepRotation(f *file) {
+	if !k.hasRoom() {
+		return
+	}
+	p := &place{name: f.as, seen: f.seen, since: f.since, file: f}
+	if pin, err := content.OpenFile(f.path); err == nil { // else its reader says why
+		k.pin(p, pin)
+	}
+	if f.pin = p.pin; p.pin != nil {
+		k.depart(p)
+	}
 }
 
 // follows reports whether a file is among the departed ones.

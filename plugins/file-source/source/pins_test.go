@@ -54,3 +54,30 @@ func TestFilesStayOpenUntilTheReadersHaveEnded(t *testing.T) {
 		}
 	})
 }
+
+func TestRotationsFoundAtAStartOutlastTheirCompression(t *testing.T) {
+	for how, rotate := range map[string]string{"renamed": "R", "copied": "C"} {
+		for name, c := range map[string]struct {
+			pins  int
+			steps string
+		}{
+			"one that is being read":      {10, "WWWW" + rotate},
+			"one that waits for an older": {10, "WW" + rotate + "WW" + rotate},
+			"without room to keep it":     {0, "WWWW" + rotate},
+		} {
+			scene(t, how+", "+name, func(t *testing.T, h *host, dir string) {
+				h.tune = func(s *Source) { s.mostPins, s.quantum = c.pins, 1 }
+				l := stalled(t, h, dir)
+				l.play("-" + c.steps)
+				h.open(dir, logs)
+				elapse(2 * time.Second)
+				compress(t, dir, "a.log.1")
+				h.grant(1 << 40)
+				h.has(l.lines...)
+				if open := openBelow(dir); open != min(c.pins, 1) || contains(h.said(), "WARN") {
+					t.Errorf("%d files are open:\n%s", open, h.said())
+				}
+			})
+		}
+	}
+}

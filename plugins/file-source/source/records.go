@@ -36,10 +36,11 @@ func (p *pass) records(ctx context.Context) (more bool, err error) {
 // quantum is how much of a large file is read before others have their turn.
 const quantum = 8 << 20
 
-// givesWay is false for a compressed file, which would have to be expanded again, and
-// for one that is not followed, which nothing would keep open between its turns.
+// givesWay is false for a compressed file, which would have to be expanded again, and for
+// one that is read once, unless it is pinned: it could be gone before its next turn.
 func (p *pass) givesWay() bool {
-	return p.out.next()-p.out.tn.from >= p.quantum && p.set.Follow && !p.in.Compressed()
+	tn := p.out.tn
+	return p.out.next()-tn.from >= p.quantum && p.set.Follow && (tn.pin != nil || !tn.last) && !p.in.Compressed()
 }
 
 func (p *pass) record(ctx context.Context, r split.Record) error {

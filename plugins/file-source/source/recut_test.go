@@ -91,8 +91,6 @@ func TestACutInTheMiddleOfALookIsRead(t *testing.T) {
 func TestALogDoesNotWaitLongForTheCopiesOfFurtherCuts(t *testing.T) {
 	scene(t, "its next copy may be compressed", func(t *testing.T, h *host, dir string) {
 		release := stallRotations(h)
-		stall := h.tune
-		h.tune = func(s *Source) { stall(s); s.mostPins = 0 } // so the copy is opened at its turn
 		l := stalled(t, h, dir)
 		h.grant(1 << 40)
 		l.play("CWCW")

@@ -137,7 +137,19 @@ func (s *scanner) lineageOf(p *place, newestFirst []rotation) *lineage {
 	}
 	slices.Reverse(l.past)
 	s.addOriginals(l, newestFirst[:asked])
+	s.keepOpen(l)
 	return l
+}
+
+// keepOpen pins a lineage's rotations, the newest first: the sink is least likely to have those.
+func (s *scanner) keepOpen(l *lineage) {
+	for _, a := range slices.Backward(l.past) {
+		for _, f := range a.streams() {
+			if f.rotatedOf == l {
+				s.pins.keepRotation(f)
+			}
+		}
+	}
 }
 
 // rotatedFile is nil for a rotation that cannot be resumed.

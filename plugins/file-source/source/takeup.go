@@ -17,7 +17,7 @@ func (s *scanner) takeUp(p *place, files []*file, unread []string) {
 			unread = append(unread, f.path)
 			continue
 		}
-		s.pinCopy(f)
+		s.pins.keepRotation(f)
 		s.table.addCopy(f)
 	}
 	s.warnOfUnread(p.name, unread)
@@ -67,20 +67,6 @@ func (s *scanner) fileIn(p *place, c rotation) *file {
 		return nil
 	}
 	return restOf(s.stream(p.name, log.incarnation(headOf(asItself))), p.name, c, asItself.Incarnation)
-}
-
-// pinCopy keeps a copy open if there is room: the next rotation may compress it.
-func (s *scanner) pinCopy(f *file) {
-	p := &place{name: f.as, seen: f.seen, since: f.since, file: f}
-	if !s.pins.hasRoom() {
-		return
-	}
-	if pin, err := content.OpenFile(f.path); err == nil { // else its reader says why
-		s.pins.pin(p, pin)
-	}
-	if f.pin = p.pin; p.pin != nil {
-		s.pins.depart(p)
-	}
 }
 
 // addCopy has a copy read before its log.

@@ -129,6 +129,7 @@ func (l *rotatedLog) writeBanner(text string) {
 func stallRotations(h *host) (release func()) {
 	released, stalled := make(chan struct{}), new(atomic.Bool)
 	h.tune = func(s *Source) {
+		s.mostPins = 0 // so a rotation is opened at its turn
 		s.openFile = func(path string) (*os.File, error) {
 			f, err := os.Open(path)
 			if !strings.HasSuffix(path, ".log") && !stalled.Swap(true) {
