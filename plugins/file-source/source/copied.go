@@ -16,6 +16,9 @@ import (
 // addOriginals finds the streams that a lineage's rotations continue if they are copies.
 // Of copies that begin alike, only the newest can.
 func (s *scanner) addOriginals(l *lineage, newestFirst []rotation) {
+	if len(newestFirst) == 0 {
+		return
+	}
 	live, err := originAt(s.root.join(l.name))
 	if err != nil {
 		return // it has gone just now

@@ -17,6 +17,15 @@ func (t *table) outlived(f *file) {
 	}
 }
 
+// addElder has a rotation read before its log.
+func (t *table) addElder(f *file) {
+	t.locked(func() {
+		t.streams[f.stream] = f
+		t.outlived(f)
+		t.wait(f)
+	})
+}
+
 // dropElder undoes outlived. The table is locked.
 func (t *table) dropElder(f *file) {
 	f.overlapsAt = 0

@@ -148,8 +148,8 @@ func (h *host) await(topic string, want ...string) {
 	h.until(fmt.Sprintf("%q of %s", want, topic), func() bool { return slices.Equal(h.texts(topic), want) })
 }
 
-// texts are the values of a topic's rows; its streams stand in the order of
-// their first rows' values. The host is locked.
+// texts are the values of a topic's rows; its streams stand in any order.
+// The host is locked.
 func (h *host) texts(topic string) (out []string) {
 	for s, k := range h.store {
 		if s.Topic == topic {
@@ -174,6 +174,10 @@ func (h *host) show() string {
 func (h *host) awaitFailure() error {
 	h.t.Helper()
 	h.until("failure", func() bool { return h.failed != nil })
+	return h.failure()
+}
+
+func (h *host) failure() error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return h.failed

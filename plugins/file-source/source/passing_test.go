@@ -51,8 +51,8 @@ func TestPassingErrors(t *testing.T) {
 				scene(t, name+" lasts", func(t *testing.T, h *host, dir string) {
 					openFailing(h, dir, step, code, "")
 					elapse(p.patience)
-					if h.failed == nil || (sdk.KindOf(h.failed) == sdk.KindRetryable) != (p.then == reopen) || strings.Count(h.said(), "WARN") != 1 {
-						t.Errorf("%s: %v\n%s", sdk.KindOf(h.failed), h.failed, h.said())
+					if err := h.failure(); err == nil || (sdk.KindOf(err) == sdk.KindRetryable) != (p.then == reopen) || strings.Count(h.said(), "WARN") != 1 {
+						t.Errorf("%s: %v\n%s", sdk.KindOf(err), err, h.said())
 					}
 				})
 			}

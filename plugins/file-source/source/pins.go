@@ -85,6 +85,14 @@ func (k *pins) keepRotation(f *file) {
 	}
 }
 
+// dropAfter closes the departed files but for the first n.
+func (k *pins) dropAfter(n int) {
+	for _, p := range k.departed[n:] {
+		k.unpin(p)
+	}
+	k.departed = k.departed[:n]
+}
+
 // follows reports whether a file is among the departed ones.
 func (k *pins) follows(f seen) bool {
 	return slices.ContainsFunc(k.departed, func(p *place) bool { return p.seen.device == f.device && p.seen.inode == f.inode })

@@ -28,15 +28,18 @@ type rotation struct {
 // mayFollow reports whether r is newer than o by its time or by its name. Neither
 // can be trusted alone: a late writer touches an old file, and some programs count up.
 func (r rotation) mayFollow(o rotation) bool {
-	switch {
-	case r.mtime.After(o.mtime):
-		return true
-	case r.isDated() && o.isDated():
-		return r.label > o.label
-	case r.number() >= 0 && o.number() >= 0:
-		return r.number() < o.number()
+	if r.isDated() && o.isDated() || r.number() >= 0 && o.number() >= 0 {
+		return r.mtime.After(o.mtime) || r.isNamedAfter(o)
 	}
-	return r.path != o.path && r.mtime.Equal(o.mtime)
+	return r.mtime.After(o.mtime) || r.path != o.path && r.mtime.Equal(o.mtime)
+}
+
+// isNamedAfter reports whether r has a later date than o, or a lower number.
+func (r rotation) isNamedAfter(o rotation) bool {
+	if r.isDated() && o.isDated() {
+		return r.label > o.label
+	}
+	return 0 <= r.number() && r.number() < o.number()
 }
 
 func pathsOf(rotations []rotation) (paths []string) {
@@ -88,8 +91,20 @@ func (r *reader) rotationsOf(path string, dirs lister) (found []rotation) {
 		found = append(found, dirs.named(dir, filepath.Base(path))...)
 	}
 	found = slices.DeleteFunc(found, func(o rotation) bool { return o.path == path || r.root.matches(o.path) })
-	slices.SortStableFunc(found, func(a, b rotation) int { return b.mtime.Compare(a.mtime) })
+	slices.SortStableFunc(found, newerFirst)
 	return found
+}
+
+func newerFirst(a, b rotation) int {
+	switch {
+	case !a.mtime.Equal(b.mtime):
+		return b.mtime.Compare(a.mtime)
+	case a.isNamedAfter(b):
+		return -1
+	case b.isNamedAfter(a):
+		return 1
+	}
+	return 0
 }
 
 // behindLink is where a symbolic link leads; of anything else, its path.
@@ -109,14 +124,16 @@ const recentRotations = 32
 // or before their last lines were durable. It does so for each new name, since a log
 // may be created again only long after its rotation.
 func (s *scanner) resumeRotated() {
-	dirs := listings{}
-	for name, p := range s.places {
+	dirs := newSurvey()
+	for _, p := range s.places {
 		if p.resumed {
 			continue
 		}
 		p.resumed = true
-		if all := s.rotationsOf(s.root.join(name), dirs); len(all) > 0 {
-			s.table.addLineage(s.lineageOf(p, all))
+		var l *lineage
+		s.steadily(p, dirs, func(all []rotation) { l = s.lineageOf(p, all) })
+		if len(l.past) > 0 {
+			s.table.addLineage(l)
 		}
 	}
 	s.warnOfMissed()
@@ -154,14 +171,21 @@ func (s *scanner) keepOpen(l *lineage) {
 
 // rotatedFile is nil for a rotation that cannot be resumed.
 func (s *scanner) rotatedFile(l *lineage, old rotation) *file {
-	id := s.stream(l.name, s.rotatedAs(l.name, old))
+	f := s.rotationAs(l.name, old)
 	switch {
-	case s.pins.follows(old.seen), s.table.of(id) != nil:
-		return &file{stream: id, state: resting, begun: true} // stands for the one that is being read
-	case id.Incarnation == "":
+	case s.pins.follows(old.seen), s.table.of(f.stream) != nil:
+		return &file{stream: f.stream, state: resting, begun: true} // stands for the one that is being read
+	case f.stream.Incarnation == "":
 		return nil
 	}
-	return &file{stream: id, state: resting, as: l.name, path: old.path, seen: old.seen, known: old.seen, since: time.Now(), last: true, rotatedOf: l}
+	f.rotatedOf = l
+	return f
+}
+
+// rotationAs is a rotation as the file that it was under its log's name.
+func (s *scanner) rotationAs(name string, old rotation) *file {
+	id := s.stream(name, s.rotatedAs(name, old))
+	return &file{stream: id, state: resting, as: name, path: old.path, seen: old.seen, known: old.seen, since: time.Now(), last: true}
 }
 
 // rotatedAs is the incarnation that a rotation had under its old name; empty if unknown.

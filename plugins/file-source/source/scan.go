@@ -33,6 +33,8 @@ type scanner struct {
 	pins   pins
 	// recut are the places whose trails this look is to follow.
 	recut []*place
+	// successions are those that this look has found.
+	successions []succession
 	// unfinished: this look has met a passing error. settled: there was one that
 	// has not.
 	unfinished, settled bool
@@ -128,6 +130,7 @@ func (s *scanner) once(ctx context.Context) error {
 	}
 	s.followTrails()
 	s.followDeparted()
+	s.bridge()
 	s.inodes = map[string]map[uint64]string{} // they were lost after what was seen
 	s.seekLost()
 	s.table.recheck(time.Now(), s.set.QuietAfter)

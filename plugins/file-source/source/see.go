@@ -39,11 +39,14 @@ func (s *scanner) placeOf(name string, now seen) *place {
 	if old != nil && old.seen.inode == now.inode {
 		return old
 	}
+	p := &place{name: name}
 	if old != nil {
 		s.vacate(old)
+		p.warned, p.resumed = old.warned, old.resumed
+		s.successions = append(s.successions, succession{old, p, old.seen})
 	}
-	s.places[name] = &place{name: name, warned: old != nil && old.warned, resumed: old != nil && old.resumed}
-	return s.places[name]
+	s.places[name] = p
+	return p
 }
 
 // rewritten ends the stream of a file that has another content now.

@@ -8,19 +8,29 @@ import (
 
 // takeUp has a log's copies read, and names those that cannot be resumed or told apart.
 func (s *scanner) takeUp(p *place, files []*file, unread []string) {
-	heads := map[string]int{p.trail.head: 1}
-	for _, f := range files {
-		heads[headOf(f.stream)]++
-	}
+	heads := countHeads(files)
+	heads[p.trail.head]++
 	for _, f := range files {
 		if heads[headOf(f.stream)] > 1 || s.table.of(f.stream) != nil {
 			unread = append(unread, f.path)
 			continue
 		}
 		s.pins.keepRotation(f)
-		s.table.addCopy(f)
+		s.table.addElder(f)
+		s.table.limitWait(f.as, cutPatience)
 	}
 	s.warnOfUnread(p.name, unread)
+}
+
+// countHeads counts files by their first lines. It passes over nil.
+func countHeads(files []*file) map[string]int {
+	heads := map[string]int{}
+	for _, f := range files {
+		if f != nil {
+			heads[headOf(f.stream)]++
+		}
+	}
+	return heads
 }
 
 // filesIn returns the contents that a log had before the one that is identified, oldest first.
@@ -67,14 +77,4 @@ func (s *scanner) fileIn(p *place, c rotation) *file {
 		return nil
 	}
 	return restOf(s.stream(p.name, log.incarnation(headOf(asItself))), p.name, c, asItself.Incarnation)
-}
-
-// addCopy has a copy read before its log.
-func (t *table) addCopy(f *file) {
-	t.locked(func() {
-		t.streams[f.stream] = f
-		t.outlived(f)
-		t.wait(f)
-		t.limitWait(f.as, cutPatience)
-	})
 }

@@ -1,0 +1,106 @@
+package source
+
+import (
+	"slices"
+
+	"github.com/twg-io/twg/plugins/file-source/content"
+)
+
+// A log that is rotated by size can be renamed twice between two looks. The file that had
+// its name in between is read as the stream that a start would take it for.
+
+// succession is a name at which a look has found another file than the last look.
+type succession struct {
+	old, next *place
+	was       seen // how old looked when it last had the name
+}
+
+// bridge takes up the files that came and went since the last look. It runs once the
+// files that have left are elders, so these come after them.
+func (s *scanner) bridge() {
+	dirs := newSurvey()
+	for _, n := range s.successions {
+		if !n.old.resumed || n.old.trail != nil {
+			continue // its lineage or its trail has them
+		}
+		var files []*file
+		var unread []string
+		s.steadily(n.next, dirs, func(all []rotation) { files, unread = s.between(n, all) })
+		s.warnOfUnread(n.old.name, append(unread, s.takeUpBetween(n, files)...))
+	}
+	s.successions = nil
+}
+
+// between returns what may have been the log, oldest first. Unless the old file is found
+// to be renamed, the others may as well be copies of files that were read.
+func (s *scanner) between(n succession, newestFirst []rotation) (files []*file, unread []string) {
+	unseen := s.unseen(n, newestFirst)
+	if len(unseen) == 0 {
+		return nil, nil
+	}
+	old, renamed := s.renamedTo(n, newestFirst)
+	for _, c := range slices.Backward(unseen) {
+		switch f := s.rotationAs(n.old.name, c); {
+		case s.knows(n, f), renamed && !c.cameSince(old), !renamed && s.beginsAsOld(n, c), holdsNothing(c):
+		case renamed && f.stream.Incarnation != "":
+			s.pins.keepRotation(f)
+			files = append(files, f)
+		default:
+			unread = append(unread, c.path)
+		}
+	}
+	return files, unread
+}
+
+// cameSince includes old itself, which may have had no line yet. An archive's time may
+// be that of its compression.
+func (r rotation) cameSince(old rotation) bool {
+	if content.Compressed(r.path) {
+		return r.isNamedAfter(old)
+	}
+	return r.path == old.path || r.mayFollow(old)
+}
+
+// unseen are the rotations that may have been written since the last look, and are not followed.
+func (s *scanner) unseen(n succession, rotations []rotation) []rotation {
+	return slices.DeleteFunc(withoutArchives(slices.Clone(rotations)), func(c rotation) bool {
+		return c.size == 0 || c.mtime.Before(n.was.mtime) || s.pins.follows(c.seen)
+	})
+}
+
+// renamedTo finds the old file, or else its archive.
+func (s *scanner) renamedTo(n succession, rotations []rotation) (rotation, bool) {
+	i := slices.IndexFunc(rotations, func(c rotation) bool {
+		return c.inode == n.was.inode && (n.old.file == nil || s.beginsAsOld(n, c))
+	})
+	if i < 0 {
+		i = slices.IndexFunc(rotations, func(c rotation) bool { return content.Compressed(c.path) && s.beginsAsOld(n, c) })
+	}
+	if i < 0 {
+		return rotation{}, false
+	}
+	return rotations[i], true
+}
+
+func (s *scanner) beginsAsOld(n succession, c rotation) bool {
+	return n.old.file != nil && s.layout.beginsAs(c.path, n.old.file.stream)
+}
+
+func (s *scanner) knows(n succession, f *file) bool {
+	return n.old.file != nil && n.old.file.stream == f.stream || s.table.of(f.stream) != nil
+}
+
+// takeUpBetween returns the files that it leaves unread, as they may be copies of each other.
+func (s *scanner) takeUpBetween(n succession, files []*file) (unread []string) {
+	heads := countHeads(append([]*file{n.old.file, n.next.file}, files...))
+	for _, f := range files {
+		if heads[headOf(f.stream)] > 1 {
+			unread = append(unread, f.path)
+			continue
+		}
+		f.last = f.pin == nil // else it is followed until it is quiet
+		s.log.Info("a log was rotated more than once between two polls; the file in between is read", "file", f.as, "now", f.path)
+		s.table.addElder(f)
+	}
+	return unread
+}

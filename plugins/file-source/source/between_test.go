@@ -1,0 +1,99 @@
+package source
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+	"time"
+)
+
+// followed is a log of which the sink has a line. No look falls between the steps of its play.
+func followed(t *testing.T, h *host, dir string) *rotatedLog {
+	l := stalled(t, h, dir)
+	h.grant(1 << 40)
+	nextTick(t)
+	return l
+}
+
+func TestEveryRenameBetweenTwoLooksIsRead(t *testing.T) {
+	for how, pins := range map[string]int{"kept open": 20, "found by name": 0} {
+		for _, rounds := range []string{"WRWRW", "RWR", "RWRWRWRW", "WRRWRRW", "WRWRW WRWRW", "R RWRW", "WC W WRWRW"} {
+			scene(t, how+": "+rounds, func(t *testing.T, h *host, dir string) {
+				h.tune = func(s *Source) { s.mostPins = pins }
+				l := followed(t, h, dir)
+				for steps := range strings.FieldsSeq(rounds) {
+					l.play(steps)
+					h.has(l.lines...)
+				}
+				l.hasAllInSilence()
+			})
+		}
+	}
+}
+
+func TestWhatLiesBesideAReplacedLog(t *testing.T) {
+	for name, c := range map[string]struct {
+		// first is where the log went, and other what came beside it.
+		first, other, text, want string
+		warns                    bool
+	}{
+		"a numbered rotation":      {"a.log.2", "a.log.1", "middle\n", "middle", false},
+		"a dated one":              {"a.log-20260130", "a.log-20260131", "middle\n", "middle", false},
+		"one that counts up":       {"a.log.5", "a.log.6", "middle\n", "middle", false},
+		"the first is compressed":  {"a.log.2.gz", "a.log.1", "middle\n", "middle", false},
+		"the first is gone":        {"elsewhere", "a.log.1", "middle\n", "", true},
+		"the other is compressed":  {"a.log.2.gz", "a.log.1.gz", gz(t, "middle\n"), "", true},
+		"gone, and compressed":     {"elsewhere", "a.log.1.gz", gz(t, "middle\n"), "", true},
+		"the first's copy":         {"a.log.1", "a.log.old", "one\n", "", true},
+		"the new log's copy":       {"a.log.1", "a.log.old", "new\n", "", true},
+		"renamecopy":               {"a.log.1.tmp", "a.log.1", "one\n", "", false},
+		"its archive, being made":  {"a.log.1", "a.log.1.gz", gz(t, "one\n")[:12], "", false},
+		"an archive of an old one": {"a.log.1", "a.log.2.gz", gz(t, "older\n"), "", false},
+	} {
+		scene(t, name, func(t *testing.T, h *host, dir string) {
+			put(t, dir, "a.log", "one\n")
+			h.open(dir, logs).has("one")
+			put(t, dir, "a.log.3", "from before the first start\n")
+			touch(t, dir, "a.log.3", 0)
+			rotateTo(t, dir, c.first)
+			nextTick(t)
+			other := put(t, dir, c.other, c.text)
+			put(t, dir, "a.log", "new\n")
+			h.has(strings.Fields("one " + c.want + " new")...)
+			h.arrivedInOrder(strings.Fields("one " + c.want + " new")...)
+			if said := h.said(); contains(said, "WARN") != c.warns || contains(said, "rotated="+other+"\n") != c.warns {
+				t.Errorf("want a warning: %t\n%s", c.warns, said)
+			}
+		})
+	}
+}
+
+// rotateTo renames a.log, and compresses it if the name says so.
+func rotateTo(t *testing.T, dir, name string) {
+	plain, zipped := strings.CutSuffix(name, ".gz")
+	if move(t, dir, "a.log", plain); zipped {
+		compress(t, dir, plain)
+	}
+}
+
+func TestARotationThatNoLookHasSeenIsFollowedLikeAnyOther(t *testing.T) {
+	scene(t, "compressed, and written to late", func(t *testing.T, h *host, dir string) {
+		l := followed(t, h, dir)
+		h.grant(0)
+		l.play("WRWRW")
+		elapse(2 * time.Second)
+		app, err := os.OpenFile(dir+"/a.log.1", os.O_APPEND|os.O_WRONLY, 0)
+		must(t, err)
+		compress(t, dir, "a.log.1")
+		h.grant(1 << 40)
+		h.has(l.lines...)
+		_, err = fmt.Fprint(app, "late\nunended")
+		must(t, err)
+		app.Close()
+		elapse(15 * time.Second)
+		if h.has(append(l.lines, "late", "unended")...); openBelow(dir) != 1 {
+			t.Errorf("%d files are open", openBelow(dir))
+		}
+	})
+}
