@@ -5,6 +5,7 @@ package sink
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/twg-io/twg/sdk"
@@ -147,9 +148,10 @@ func TestTypedRetryWaitsForADeleteUnderWay(t *testing.T) {
 
 func TestTypedRetryIsJudgedAgainstUpdatesThatATriggerSkipped(t *testing.T) {
 	const skip = " for each row when (new.amount = old.amount) execute function skip()"
-	root := newTypedRig(t, "upsert", "create function skip() returns trigger language plpgsql as 'begin return null; end'")
+	root := newTypedRig(t, "upsert", "create function skip() returns trigger language plpgsql as 'begin return case when tg_nargs > 0 then old end; end'")
 	for name, sql := range map[string]string{
-		"on the table": "create trigger skip before update on $T" + skip,
+		"on the table":             "create trigger skip before update on $T" + skip,
+		"by returning the old row": "create trigger skip before update on $T" + strings.Replace(skip, "skip()", "skip('old')", 1),
 		"on a partition": `alter table $T rename to $T_all; create table $T (like $T_all including all) partition by range (id);
 			alter table $T attach partition $T_all default; create trigger skip before update on $T_all` + skip,
 	} {
@@ -203,4 +205,19 @@ func TestTypedRowsThatShowTheirPositionAreNotNoted(t *testing.T) {
 	h.write(0, append(puts(100, 170), put(1, 1, nil, 9), undecodable)...)
 	h.write(72, append(puts(100, 170), put(1, 1, nil, 1))...)
 	r.want("select count(*) from $T_deleted", "0")
+}
+
+func TestTypedNotesOfAlternatingRowsAndTombstonesDoNotPileUp(t *testing.T) {
+	r := newTypedRig(t, "upsert", "create table $T (id bigint primary key)")
+	r.addEventTime()
+	h := r.start()
+	h.write(0, undecodable)
+	for at := 1; at < 120; at += 40 {
+		var events []event
+		for i := range 20 {
+			events = append(events, put(1, 1, nil, at+i), del(1))
+		}
+		h.write(int64(at), events...)
+	}
+	r.want("select position from $T_deleted order by 1", "119 120")
 }

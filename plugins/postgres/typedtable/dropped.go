@@ -3,6 +3,7 @@ package typedtable
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/jackc/pgx/v5/pgconn"
@@ -28,13 +29,30 @@ func (t *target) droppedSQL(upsert, source string) string {
 			and (select count(*) from written) < (select count(*) from %[3]s s where not s._twg_delete)
 			and not exists (select from written t where %[4]s))
 		select from passed s where not exists (select from %[5]s t where %[4]s and
-			case when not (%[6]s) then true when %[7]s then set_config('%[8]s', 'on', true) = 'on' end)`,
-		upsert, list(t.keys, field.quoted), source, t.sameKeySQL(), t.name, t.winsSQL("s"), t.sameValuesSQL(), skippedSetting)
+			case when not (%[6]s) then true when %[7]s then %[8]s end)%[9]s`,
+		upsert, list(t.marks(), field.quoted), source, t.sameKeySQL(), t.name, t.winsSQL("s"), t.sameValuesSQL(), setSkippedSQL, t.undoneSQL(source))
+}
+
+// marks are the fields that tell which record a row is of.
+func (t *target) marks() []field {
+	return slices.Concat(t.keys, slices.DeleteFunc(slices.Clone(t.origins), func(f field) bool { return f.name != "_twg_position" }))
+}
+
+// undoneSQL selects nothing. It notices a trigger that skips an update by returning the old row.
+func (t *target) undoneSQL(source string) string {
+	if !t.tracked {
+		return ""
+	}
+	return fmt.Sprintf(" union all select where case when exists (select %s from written t except select %s from %s s) then not %s end",
+		fieldsOf("t", t.marks()), fieldsOf("s", t.marks()), source, setSkippedSQL)
 }
 
 // skippedSetting is on for the rest of a transaction once a trigger has skipped an
 // update that would have changed no value. That row keeps its earlier position.
-const skippedSetting = "twg.skipped_update"
+const (
+	skippedSetting = "twg.skipped_update"
+	setSkippedSQL  = "(set_config('" + skippedSetting + "', 'on', true) = 'on')"
+)
 
 func (w *Writer) skippedUpdate(ctx context.Context, t *target) (skipped bool, err error) {
 	if t.rel.mayDrop {

@@ -29,12 +29,16 @@ func notesOf(rows []row) (out []note) {
 	type place struct {
 		key    string
 		stream sdk.Stream
+		put    bool
 	}
 	kept := make(map[place]note, len(rows))
+	implied := func(n note, byPut bool) bool {
+		later, ok := kept[place{n.key, n.stream, byPut}]
+		return ok && later.implies(n)
+	}
 	for _, r := range slices.Backward(rows) {
-		n := note{r.keyText(), !r.deletes(), r.version()}
-		if later, ok := kept[place{n.key, n.stream}]; !ok || !later.implies(n) {
-			kept[place{n.key, n.stream}], out = n, append(out, n)
+		if n := (note{r.keyText(), !r.deletes(), r.version()}); !implied(n, true) && !implied(n, false) {
+			kept[place{n.key, n.stream, n.put}], out = n, append(out, n)
 		}
 	}
 	return out
