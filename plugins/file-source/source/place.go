@@ -44,7 +44,7 @@ func (s *scanner) identify(name string, p *place) error {
 		s.moved(path, p, f)
 		return nil
 	}
-	s.warnOfRepeats(name)
+	s.added = append(s.added, name)
 	s.add(p, id, nil)
 	return nil
 }

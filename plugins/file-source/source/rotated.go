@@ -3,7 +3,6 @@ package source
 import (
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,16 +11,10 @@ import (
 	"github.com/twg-io/twg/plugins/file-source/content"
 )
 
-// rotationSuffix is what rotation appends to a name: .1, -20260131, .2.gz, .gz.
-var rotationSuffix = regexp.MustCompile(`(?i)^([.-]\d[\d._T-]*|\.old)?(\.(gz|zst|bz2))?$`)
-
-// matchesRotated reports whether a pattern is one like app.log*.
-func matchesRotated(pattern string) bool { return strings.HasSuffix(pattern, "log*") }
-
 // rotation is a file whose name says that it once was another.
 type rotation struct {
 	path  string
-	label string // the suffix, without that of its compression
+	label string // the number or date in its name, with the separator before
 	seen
 }
 
@@ -57,30 +50,6 @@ func (r rotation) number() int {
 		return n
 	}
 	return -1
-}
-
-// namedAmong returns the files of a listing that have a log's name, with or without
-// a rotation's suffix, and whether all of those are still there.
-func namedAmong(entries []os.DirEntry, dir, name string) (found []rotation, all bool) {
-	all = true
-	first, _ := slices.BinarySearchFunc(entries, name, func(e os.DirEntry, name string) int { return strings.Compare(e.Name(), name) })
-	for _, e := range entries[first:] {
-		suffix, ok := strings.CutPrefix(e.Name(), name)
-		if !ok {
-			break
-		}
-		parts := rotationSuffix.FindStringSubmatch(suffix)
-		if parts == nil {
-			continue
-		}
-		path := filepath.Join(dir, e.Name())
-		if info, err := os.Lstat(path); err != nil { // e.Info may be as old as the listing
-			all = false
-		} else if info.Mode().IsRegular() {
-			found = append(found, rotation{path, parts[1], seenAs(info)})
-		}
-	}
-	return found, all
 }
 
 // rotationsOf returns a file's rotations, the one written last first. It leaves out
@@ -200,17 +169,4 @@ func (s *scanner) rotatedAs(name string, old rotation) string {
 	defer in.Close()
 	incarnation, _ := incarnationOf(in, s.layout.headLines(), true)
 	return incarnation
-}
-
-// warnOfRepeats says, once for each log, that the pattern matches its rotations.
-func (s *scanner) warnOfRepeats(name string) {
-	for i, c := range name {
-		if c != '.' && c != '-' {
-			continue
-		}
-		if live := s.places[name[:i]]; live != nil && !live.warned && rotationSuffix.MatchString(name[i:]) {
-			live.warned = true
-			s.log.Warn("the pattern matches a file and what looks like its rotated copy, so lines may be delivered again after each rotation; let it match the live file only", "file", name[:i], "copy", name)
-		}
-	}
 }

@@ -220,7 +220,7 @@ func TestLeadingNULsAreNoRecord(t *testing.T) {
 }
 
 func TestPatternThatMatchesRotations(t *testing.T) {
-	for other, warnings := range map[string]int{"app.log.1": 1, "app.log.2.gz": 1, "app.log-20260131": 1, "app.log.errors": 0} {
+	for other, warnings := range map[string]int{"app.log.1": 1, "app.log.2.gz": 1, "app.log-20260131": 1, "app-20260131.log.gz": 1, "app.log.errors": 0, "app-1.log": 0} {
 		scene(t, other, func(t *testing.T, h *host, dir string) {
 			put(t, dir, "app.log", "one\n")
 			put(t, dir, other, gz(t, "two\n"))

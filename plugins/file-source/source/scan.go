@@ -33,6 +33,8 @@ type scanner struct {
 	pins   pins
 	// recut are the places whose trails this look is to follow.
 	recut []*place
+	// added are the names at which this look has found a new stream.
+	added []string
 	// successions are those that this look has found.
 	successions []succession
 	// unfinished: this look has met a passing error. settled: there was one that
@@ -128,6 +130,7 @@ func (s *scanner) once(ctx context.Context) error {
 	if err := s.list(ctx); err != nil {
 		return err
 	}
+	s.warnOfRepeats()
 	s.followTrails()
 	s.followDeparted()
 	s.bridge()
