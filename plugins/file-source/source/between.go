@@ -38,12 +38,15 @@ func (s *scanner) between(n succession, newestFirst []rotation) (files []*file, 
 	if len(unseen) == 0 {
 		return nil, nil
 	}
-	old, renamed := s.renamedTo(n, newestFirst)
+	old := s.renamedTo(n, newestFirst)
 	for _, c := range slices.Backward(unseen) {
+		if !s.cameBetween(n, c, old) || holdsOnlyHeader(c, s.layout.headLines()-1) {
+			continue
+		}
 		switch f := s.rotationAs(n.old.name, c); {
-		case s.knows(n, f), renamed && !c.cameSince(old), !renamed && s.beginsAsOld(n, c), holdsNothing(c):
-		case renamed && f.stream.Incarnation != "":
-			s.pins.keepRotation(f)
+		case s.knows(n, f):
+		case old != nil && f.stream.Incarnation != "":
+			s.pins.keepIfSpare(f)
 			files = append(files, f)
 		default:
 			unread = append(unread, c.path)
@@ -52,34 +55,48 @@ func (s *scanner) between(n succession, newestFirst []rotation) (files []*file, 
 	return files, unread
 }
 
-// cameSince includes old itself, which may have had no line yet. An archive's time may
-// be that of its compression.
-func (r rotation) cameSince(old rotation) bool {
-	if content.Compressed(r.path) {
-		return r.isNamedAfter(old)
+// cameBetween goes by the time where the name says nothing, or counts up. It includes the
+// old file, which may have had no line yet. An archive's time may be that of its compression.
+func (s *scanner) cameBetween(n succession, c rotation, old *rotation) bool {
+	switch {
+	case old != nil && (c.isNamedAfter(*old) || c.path == old.path && !content.Compressed(c.path)):
+		return true
+	case c.mtime.Before(s.beganBefore.Add(-sameMoment)):
+		return false // it lay there at the last look
+	case old == nil:
+		return !s.beginsAsOld(n, c)
 	}
-	return r.path == old.path || r.mayFollow(old)
+	return c.mayFollow(*old) && (content.Compressed(old.path) || !content.Compressed(c.path))
 }
 
 // unseen are the rotations that may have been written since the last look, and are not followed.
 func (s *scanner) unseen(n succession, rotations []rotation) []rotation {
 	return slices.DeleteFunc(withoutArchives(slices.Clone(rotations)), func(c rotation) bool {
-		return c.size == 0 || c.mtime.Before(n.was.mtime) || s.pins.follows(c.seen)
+		return c.size == 0 || c.mtime.Before(n.was.mtime) || s.pins.follows(n.old.name, c.seen)
 	})
 }
 
-// renamedTo finds the old file, or else its archive.
-func (s *scanner) renamedTo(n succession, rotations []rotation) (rotation, bool) {
-	i := slices.IndexFunc(rotations, func(c rotation) bool {
-		return c.inode == n.was.inode && (n.old.file == nil || s.beginsAsOld(n, c))
-	})
-	if i < 0 {
-		i = slices.IndexFunc(rotations, func(c rotation) bool { return content.Compressed(c.path) && s.beginsAsOld(n, c) })
+// renamedTo finds the old file, or else its archive, or returns nil.
+func (s *scanner) renamedTo(n succession, newestFirst []rotation) *rotation {
+	for _, c := range newestFirst {
+		if c.inode == n.was.inode && (n.old.file == nil || s.beginsAsOld(n, c)) {
+			return &c
+		}
 	}
-	if i < 0 {
-		return rotation{}, false
+	return s.archiveOf(n, newestFirst)
+}
+
+// archiveOf prefers the first that is no older than the file: with a banner, all begin alike.
+func (s *scanner) archiveOf(n succession, newestFirst []rotation) (found *rotation) {
+	for _, c := range newestFirst {
+		if found != nil && c.mtime.Before(n.old.seen.mtime) {
+			break
+		}
+		if content.Compressed(c.path) && s.beginsAsOld(n, c) {
+			found = &c
+		}
 	}
-	return rotations[i], true
+	return found
 }
 
 func (s *scanner) beginsAsOld(n succession, c rotation) bool {

@@ -3,6 +3,7 @@ package source
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -96,4 +97,48 @@ func TestARotationThatNoLookHasSeenIsFollowedLikeAnyOther(t *testing.T) {
 			t.Errorf("%d files are open", openBelow(dir))
 		}
 	})
+}
+
+func TestFilesThatLayThereAtTheLastLookWereNeverTheLog(t *testing.T) {
+	for name, to := range map[string]string{"it is renamed": "a.log-20260131", "it is deleted": "elsewhere"} {
+		scene(t, name, func(t *testing.T, h *host, dir string) {
+			touch(t, dir, filepath.Base(put(t, dir, "a.log", "one\n")), 0)
+			h.open(dir, logs).has("one")
+			touch(t, dir, filepath.Base(put(t, dir, "a.log-20260130", "unpacked from an archive\n")), 1)
+			move(t, dir, "a.log", to)
+			put(t, dir, "a.log", "new\n")
+			if h.has("one", "new"); contains(h.said(), "WARN") {
+				t.Error(h.said())
+			}
+		})
+	}
+}
+
+func TestArchivesOfWhatNoLookHasSeenAreNamed(t *testing.T) {
+	for name, c := range map[string]struct {
+		settings, banner, line string
+		rotations              []string // oldest first
+		named                  string
+	}{
+		"counting up":     {"", "", "line\n", []string{"a.log.1.gz", "a.log.2.gz"}, "a.log.2.gz"},
+		"with a banner":   {"", "banner\n", "line\n", []string{"a.log.2.gz", "a.log.1.gz"}, "a.log.1.gz"},
+		"but no header's": {`,"format":"csv"`, "id\n", "", []string{"a.log.2.gz", "a.log.1.gz"}, ""},
+	} {
+		scene(t, name, func(t *testing.T, h *host, dir string) {
+			text := func(i int) string { return c.banner + strings.ReplaceAll(c.line, "line", fmt.Sprint(i)) }
+			put(t, dir, "a.log", text(0))
+			h.open(dir, logs+c.settings)
+			elapse(2 * time.Second)
+			for i, archive := range c.rotations {
+				nextTick(t)
+				put(t, dir, archive, gz(t, text(i)))
+				must(t, os.Remove(dir+"/a.log"))
+				put(t, dir, "a.log", text(i+1))
+			}
+			elapse(2 * time.Second)
+			if said := h.said(); contains(said, unreadWarning) != (c.named != "") || c.named != "" && !contains(said, "rotated="+dir+"/"+c.named+"\n") {
+				t.Errorf("want %q named:\n%s", c.named, said)
+			}
+		})
+	}
 }

@@ -85,6 +85,14 @@ func (k *pins) keepRotation(f *file) {
 	}
 }
 
+// keepIfSpare is keepRotation for files of which there may be very many. They get half of
+// what would be left if all logs were rotated, since a log without a pin can lose lines unseen.
+func (k *pins) keepIfSpare(f *file) {
+	if len(k.departed) < (k.most-2*len(k.inPlace))/2 {
+		k.keepRotation(f)
+	}
+}
+
 // dropAfter closes the departed files but for the first n.
 func (k *pins) dropAfter(n int) {
 	for _, p := range k.departed[n:] {
@@ -93,9 +101,9 @@ func (k *pins) dropAfter(n int) {
 	k.departed = k.departed[:n]
 }
 
-// follows reports whether a file is among the departed ones.
-func (k *pins) follows(f seen) bool {
-	return slices.ContainsFunc(k.departed, func(p *place) bool { return p.seen.device == f.device && p.seen.inode == f.inode })
+// follows reports whether a file is among those that have departed from a name.
+func (k *pins) follows(name string, f seen) bool {
+	return slices.ContainsFunc(k.departed, func(p *place) bool { return p.seen.inode == f.inode && p.seen.device == f.device && p.name == name })
 }
 
 func (k *pins) close() {

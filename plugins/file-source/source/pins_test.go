@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -79,5 +80,52 @@ func TestRotationsFoundAtAStartOutlastTheirCompression(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+func TestRotationsLeaveRoomToFollowTheLogs(t *testing.T) {
+	for name, stopped := range map[string]bool{"found at a start": true, "between two looks": false} {
+		scene(t, name, func(t *testing.T, h *host, dir string) {
+			h.tune = func(s *Source) { s.mostPins = 12 }
+			l := stalled(t, h, dir)
+			others := []string{"b.log", "c.log", "d.log"}
+			for _, other := range others {
+				put(t, dir, other, "")
+				l.writeTo(other)
+			}
+			if elapse(2 * time.Second); stopped {
+				h.close()
+			}
+			if l.play(strings.Repeat("WR", 12)); stopped {
+				h.open(dir, logs)
+			}
+			elapse(2 * time.Second)
+			for _, other := range others {
+				l.writeTo(other)
+				move(t, dir, other, "../"+other) // only its pin leads there
+				put(t, dir, other, "")
+				l.writeTo(other)
+			}
+			elapse(2 * time.Second)
+			h.grant(1 << 40)
+			h.has(l.lines...)
+		})
+	}
+}
+
+func TestEachNameOfALogHasItsRotationsRead(t *testing.T) {
+	for name, stopped := range map[string]bool{"at a start": true, "between two looks": false} {
+		scene(t, name, func(t *testing.T, h *host, dir string) {
+			must(t, os.Symlink(put(t, dir, "a.log", ""), dir+"/current.log"))
+			l := &rotatedLog{t: t, h: h, dir: dir}
+			l.play("W")
+			if h.open(dir, logs).has(slices.Repeat(l.lines, 2)...); stopped {
+				h.close()
+			}
+			if l.play("WRWRW"); stopped {
+				h.open(dir, logs)
+			}
+			h.has(slices.Repeat(l.lines, 2)...)
+		})
 	}
 }

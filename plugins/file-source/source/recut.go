@@ -92,7 +92,10 @@ func (s *scanner) abandonTrail(p *place) {
 }
 
 // holdsNothing reports whether c is an empty log that was compressed.
-func holdsNothing(c rotation) bool {
-	head, err := headAt(c.path, 1)
-	return err == nil && len(head) == 0
+func holdsNothing(c rotation) bool { return holdsOnlyHeader(c, 0) }
+
+// holdsOnlyHeader reports whether c ends with its first lines.
+func holdsOnlyHeader(c rotation, lines int) bool {
+	head, err := headAt(c.path, lines+1)
+	return err == nil && len(head) == endOfLine(head, lines)
 }

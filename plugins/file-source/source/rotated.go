@@ -132,7 +132,7 @@ func (s *scanner) keepOpen(l *lineage) {
 	for _, a := range slices.Backward(l.past) {
 		for _, f := range a.streams() {
 			if f.rotatedOf == l {
-				s.pins.keepRotation(f)
+				s.pins.keepIfSpare(f)
 			}
 		}
 	}
@@ -142,7 +142,7 @@ func (s *scanner) keepOpen(l *lineage) {
 func (s *scanner) rotatedFile(l *lineage, old rotation) *file {
 	f := s.rotationAs(l.name, old)
 	switch {
-	case s.pins.follows(old.seen), s.table.of(f.stream) != nil:
+	case s.pins.follows(l.name, old.seen), s.table.of(f.stream) != nil:
 		return &file{stream: f.stream, state: resting, begun: true} // stands for the one that is being read
 	case f.stream.Incarnation == "":
 		return nil

@@ -17,6 +17,8 @@ type scanner struct {
 	layout *layout
 	places map[string]*place // by name below the root
 	look   int
+	// began and beganBefore are when this look and the last finished one did.
+	began, beganBefore time.Time
 	// inodes are the files of the directories that something has left, by
 	// directory; of one look.
 	inodes map[string]map[uint64]string
@@ -124,6 +126,10 @@ func (r *reader) pause(ctx context.Context, least, most time.Duration) bool {
 func (s *scanner) once(ctx context.Context) error {
 	defer func() { s.table.traced(s.untraced()) }()
 	s.look++
+	if !s.unfinished {
+		s.beganBefore = s.began
+	}
+	s.began = time.Now()
 	s.dirs.expire()
 	s.inodes = map[string]map[uint64]string{}
 	s.count, s.unfinished, s.oddity = 0, false, nil

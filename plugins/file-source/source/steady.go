@@ -1,6 +1,7 @@
 package source
 
 import (
+	"os"
 	"slices"
 	"time"
 )
@@ -26,7 +27,7 @@ func (s *scanner) steadily(p *place, dirs survey, use func(newestFirst []rotatio
 	path, pinned := s.root.join(p.name), len(s.pins.departed)
 	for tries := 1; ; tries++ {
 		all := s.rotationsOf(path, dirs.first)
-		use(olderThan(p, all))
+		use(s.olderThan(p, all))
 		if len(all) == 0 || lieAlike(all, s.rotationsOf(path, dirs.second)) {
 			return
 		}
@@ -42,8 +43,14 @@ func (s *scanner) steadily(p *place, dirs survey, use func(newestFirst []rotatio
 }
 
 // olderThan leaves the file at p, if it was renamed just now, and its successors to the next look.
-func olderThan(p *place, newestFirst []rotation) []rotation {
+func (s *scanner) olderThan(p *place, newestFirst []rotation) []rotation {
 	own := slices.IndexFunc(newestFirst, func(r rotation) bool { return r.inode == p.seen.inode })
+	if own < 0 {
+		return newestFirst
+	}
+	if info, err := os.Stat(s.root.join(p.name)); err == nil && seenAs(info).inode == p.seen.inode { // a hard link
+		return slices.Concat(newestFirst[:own], newestFirst[own+1:])
+	}
 	return newestFirst[own+1:]
 }
 

@@ -111,3 +111,17 @@ func TestBurstsOfRotationsGiveEveryLineOnce(t *testing.T) {
 	}
 	await(len(lines))
 }
+
+func TestALogThatIsAHardLinkHidesNoRotation(t *testing.T) {
+	scene(t, "one got a late line", func(t *testing.T, h *host, dir string) {
+		old := put(t, dir, "a.log.20260101", "one\n")
+		must(t, os.Link(old, dir+"/a.log"))
+		h.open(dir, logs).has("one")
+		h.close()
+		must(t, os.Remove(dir+"/a.log"))
+		must(t, os.Link(put(t, dir, "a.log.20260102", "new\n"), dir+"/a.log"))
+		nextTick(t)
+		add(t, old, "late\n")
+		h.open(dir, logs).has("one", "late", "new")
+	})
+}
