@@ -40,7 +40,7 @@ func (s *scanner) between(n succession, newestFirst []rotation) (files []*file, 
 	}
 	old := s.renamedTo(n, newestFirst)
 	for _, c := range slices.Backward(unseen) {
-		if !s.cameBetween(n, c, old) || holdsOnlyHeader(c, s.layout.headLines()-1) {
+		if !s.cameBetween(n, c, old) || s.isArchiveOfNext(n, c) || holdsOnlyHeader(c, s.layout.headLines()-1) {
 			continue
 		}
 		switch f := s.rotationAs(n.old.name, c); {
@@ -97,6 +97,11 @@ func (s *scanner) archiveOf(n succession, newestFirst []rotation) (found *rotati
 		}
 	}
 	return found
+}
+
+// isArchiveOfNext reports whether the next file, too, was rotated during this look.
+func (s *scanner) isArchiveOfNext(n succession, c rotation) bool {
+	return n.next.file != nil && content.Compressed(c.path) && s.layout.beginsAs(c.path, n.next.file.stream) && !s.beginsAsOld(n, c)
 }
 
 func (s *scanner) beginsAsOld(n succession, c rotation) bool {

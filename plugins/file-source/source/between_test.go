@@ -48,6 +48,7 @@ func TestWhatLiesBesideAReplacedLog(t *testing.T) {
 		"gone, and compressed":     {"elsewhere", "a.log.1.gz", gz(t, "middle\n"), "", true},
 		"the first's copy":         {"a.log.1", "a.log.old", "one\n", "", true},
 		"the new log's copy":       {"a.log.1", "a.log.old", "new\n", "", true},
+		"the new log's archive":    {"a.log.2", "a.log.1.gz", gz(t, "new\n"), "", false},
 		"renamecopy":               {"a.log.1.tmp", "a.log.1", "one\n", "", false},
 		"its archive, being made":  {"a.log.1", "a.log.1.gz", gz(t, "one\n")[:12], "", false},
 		"an archive of an old one": {"a.log.1", "a.log.2.gz", gz(t, "older\n"), "", false},

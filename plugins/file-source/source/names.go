@@ -8,14 +8,17 @@ import (
 	"strings"
 )
 
-const compression = `(?:\.(?:gz|zst|bz2))?`
+const (
+	compression = `(?:\.(?:gz|zst|bz2))?`
+	month       = `(?:0\d|1[0-2])`
+)
 
 var (
 	// rotationSuffix is what rotation appends to a name: .1, -20260131, .2.gz, .gz.
 	rotationSuffix = regexp.MustCompile(`(?i)^([.-]\d[\d._T-]*|\.old)?` + compression + `$`)
-	// rotationInfix is a date, and the extension that rotation leaves behind it: -2026-01-31.log.
-	// A mere number will not do there, since app-1.log may be the log of another program.
-	rotationInfix = regexp.MustCompile(`(?i)^([._-]20\d\d-?(?:0\d|1[0-2])-?[0-3]\d[\d._T-]*)(\.[a-z]\w*)` + compression + `$`)
+	// rotationInfix is a date before the extension: -2026-01-31.log. Other names may be those of
+	// files in their own right: app-1.log of another program, orders-20260131.csv of an export.
+	rotationInfix = regexp.MustCompile(`^([._-]20\d\d(?:[._-]` + month + `|` + month + `[0-3]\d)[\d._T-]*)\.log` + compression + `$`)
 )
 
 // matchesRotated reports whether a pattern is one like app.log*.
@@ -28,9 +31,8 @@ func labelOf(name, log string) (label string, ok bool) {
 			return parts[1], true
 		}
 	}
-	ext := filepath.Ext(log)
-	if rest, ok := strings.CutPrefix(name, strings.TrimSuffix(log, ext)); ok {
-		if parts := rotationInfix.FindStringSubmatch(rest); parts != nil && parts[2] == ext {
+	if stem, ok := strings.CutSuffix(log, ".log"); ok && strings.HasPrefix(name, stem) {
+		if parts := rotationInfix.FindStringSubmatch(name[len(stem):]); parts != nil {
 			return parts[1], true
 		}
 	}
@@ -57,9 +59,9 @@ func namedAmong(entries []os.DirEntry, dir, log string) (found []rotation, all b
 
 // candidates narrows a listing down to the names that begin as a log's rotations do.
 func candidates(entries []os.DirEntry, log string) []os.DirEntry {
-	found, stem := withPrefix(entries, log), strings.TrimSuffix(log, filepath.Ext(log))
-	for _, century := range []string{"-20", ".20", "_20"} {
-		if stem != log && !strings.HasPrefix(log, stem+century) { // else it has no extension, or a number for one
+	found := withPrefix(entries, log)
+	if stem, ok := strings.CutSuffix(log, ".log"); ok {
+		for _, century := range []string{"-20", ".20", "_20"} {
 			found = append(found, withPrefix(entries, stem+century)...)
 		}
 	}
@@ -83,8 +85,8 @@ func logsOf(name string) (logs []string) {
 		}
 		if rotationSuffix.MatchString(name[i:]) {
 			logs = append(logs, name[:i])
-		} else if parts := rotationInfix.FindStringSubmatch(name[i:]); parts != nil {
-			logs = append(logs, name[:i]+parts[2])
+		} else if rotationInfix.MatchString(name[i:]) {
+			logs = append(logs, name[:i]+".log")
 		}
 	}
 	return logs
@@ -93,6 +95,9 @@ func logsOf(name string) (logs []string) {
 // warnOfRepeats says, once for each log, that the pattern matches its rotations.
 func (s *scanner) warnOfRepeats() {
 	for _, name := range s.added {
+		if s.set.Topic != "" && strings.HasSuffix(name, ".log") {
+			continue // renamed, and so the same stream
+		}
 		for _, log := range logsOf(name) {
 			if live := s.places[log]; live != nil && !live.warned {
 				live.warned = true

@@ -45,13 +45,42 @@ func TestRotationsOfAnyNameThatThePatternMatches(t *testing.T) {
 		move(t, dir, "a-1.log", "a-2.log")
 		move(t, dir, "a.log", "a-1.log")
 		put(t, dir, "a.log", "new\n")
-		h.open(dir, logs+`,"topic":"a"`).has("one", "two", "last", "new")
+		put(t, dir, "a-20260131.log", "dated\n")
+		if h.open(dir, logs+`,"topic":"a"`).has("one", "two", "last", "new", "dated"); contains(h.said(), "WARN") {
+			t.Error(h.said())
+		}
 	})
+}
+
+func TestDatedExportsAreNoRotations(t *testing.T) {
+	scene(t, "beside a file that is rewritten", func(t *testing.T, h *host, dir string) {
+		path := put(t, dir, "orders.csv", "one\n")
+		h.open(path, `,"poll_interval":"1s"`).has("one")
+		nextTick(t)
+		put(t, dir, "orders-20260101.csv", "an export\n")
+		put(t, dir, "orders.csv", "two\n")
+		if h.has("one", "two"); contains(h.said(), "WARN") {
+			t.Error(h.said())
+		}
+	})
+}
+
+func TestOrderOfNames(t *testing.T) {
+	for _, c := range [][2]string{
+		{".2", ".1"}, {".10", ".9"}, {"-20260131", "-20260201"}, {"-2026013123", "-20260201"},
+		{"-2026-01-31.9", "-2026-01-31.10"}, {"-2026-01-31.10", "-2026-02-01.0"}, {"-20260131", "-20260131.1"},
+	} {
+		older, newer := rotation{label: c[0]}, rotation{label: c[1]}
+		if !newer.isNamedAfter(older) || older.isNamedAfter(newer) || older.isNamedAfter(older) {
+			t.Errorf("%s is not before %s", c[0], c[1])
+		}
+	}
 }
 
 func TestWhichNamesAreRotations(t *testing.T) {
 	for name, is := range map[string]bool{
 		"a.b.log.1": true, "a.b.log-20260131.gz": true, "a.b.log.old": true, "a.b-20260131.log": true, "a.b.2026-01-31.10.log.zst": true,
+		"a.b-2026-01.log": true, "a.b_2026.01.31.log": true, "a.b-202601.log": false,
 		"a.b-1.log": false, "a.b-2026.log": false, "a.b-20261399.log": false, "a.b-20260131.txt": false, "a.b-20260131-errors.log": false,
 		"a-20260131.b.log": false, "a.bc-20260131.log": false, "a.b.log.tmp": false,
 	} {

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -30,9 +31,18 @@ func (r rotation) mayFollow(o rotation) bool {
 // isNamedAfter reports whether r has a later date than o, or a lower number.
 func (r rotation) isNamedAfter(o rotation) bool {
 	if r.isDated() && o.isDated() {
-		return r.label > o.label
+		return slices.Compare(r.dateFields(), o.dateFields()) > 0
 	}
 	return 0 <= r.number() && r.number() < o.number()
+}
+
+// dateFields pads all but the first, which may have any precision, so that 2026-01-31.10 sorts after 2026-01-31.9.
+func (r rotation) dateFields() []string {
+	fields := strings.FieldsFunc(r.label, func(c rune) bool { return c < '0' || c > '9' })
+	for i := 1; i < len(fields); i++ {
+		fields[i] = fmt.Sprintf("%020s", fields[i])
+	}
+	return fields
 }
 
 func pathsOf(rotations []rotation) (paths []string) {
