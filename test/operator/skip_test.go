@@ -78,6 +78,18 @@ func TestSkipALongLineAndPruneBeyondIt(t *testing.T) {
 	w.sh("rm -r lake && "+resend+" --yes", 1, "has not skipped")
 }
 
+func TestSkipALongLineInARotatedLog(t *testing.T) {
+	w := newWorld(t, from(logFile, lake))
+	w.append("app.log", "a\n")
+	w.sh(catchUp, 0)
+	w.append("app.log", large+"\nc\n")
+	w.sh("mv app.log app.log.1", 0)
+	w.append("app.log", "d\n")
+	w.sh(w.suggested(strings.ReplaceAll(w.sh(catchUp, 1, "max_record_bytes"), "PIPELINE_FILE", "p.hcl"))+" --yes", 0)
+	w.sh(catchUp, 0)
+	w.want("a c d")
+}
+
 func TestSkipDeliversWhatComesBeforeTheRecord(t *testing.T) {
 	w := refusing(t, from(topic, table), "a", "b", "c", "bad", "e")
 	w.sh("twg skip --stream orders/0 --position 1 --yes p.hcl", 0)

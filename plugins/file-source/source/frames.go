@@ -126,8 +126,8 @@ func (w *frames) witness() (content.Witness, error) {
 func (w *frames) tooLong() error {
 	return sdk.Errorf(sdk.KindFatal, "read "+w.tn.path, "at position %d: %w = %d. "+
 		"Nothing at or after it was delivered. Raise max_record_bytes, or save the record to a file and go on without it: "+
-		"twg skip --stream='%s/0' --position=%[1]d PIPELINE_FILE",
-		w.next(), errTooLong, w.r.limits.MaxRecordBytes, strings.ReplaceAll(w.tn.name.Topic, "'", `'\''`))
+		"twg skip --stream='%s/0' --position=%[1]d --incarnation=%[5]s PIPELINE_FILE",
+		w.next(), errTooLong, w.r.limits.MaxRecordBytes, strings.ReplaceAll(w.tn.name.Topic, "'", `'\''`), w.tn.name.Incarnation)
 }
 
 // encode makes a batch with memory of its own.
