@@ -2,6 +2,8 @@ package source
 
 import (
 	"cmp"
+	"context"
+	"errors"
 	"net"
 	"slices"
 	"sync/atomic"
@@ -82,6 +84,19 @@ func TestOneBrokerRefusesWhileAnotherRestarts(t *testing.T) {
 	}
 }
 
+// failedStart tries again with more time if a start has run out of it before it met
+// any other error, as happens on a busy machine.
+func failedStart(t *testing.T, set Settings) *host {
+	t.Helper()
+	for set.StartupTimeout = time.Second; ; set.StartupTimeout *= 4 {
+		h := newHost(t).open(set)
+		h.until("failure", func() bool { return len(h.failed) > 0 })
+		if !errors.Is(h.failed[0], context.DeadlineExceeded) || set.StartupTimeout > 10*time.Second {
+			return h
+		}
+	}
+}
+
 func TestWrongAdvertisedAddress(t *testing.T) {
 	t.Parallel()
 	right, wrong := newDoor(t), newDoor(t)
@@ -91,8 +106,7 @@ func TestWrongAdvertisedAddress(t *testing.T) {
 	set := newBroker(t, behind(right), kfake.SeedTopics(1, "t")).settings("g", "t")
 	set.Brokers, set.StartupTimeout = []string{right.Listener.Addr().String()}, time.Hour
 	patient := newHost(t).open(set)
-	set.StartupTimeout = 2 * time.Second
-	_ = newHost(t).open(set).untilFailure(sdk.KindRetryable, wrong.Addr().String(), "advertised.listeners")
+	_ = failedStart(t, set).untilFailure(sdk.KindRetryable, wrong.Addr().String(), "advertised.listeners")
 	patient.untilWaiting(wrong.Addr().String(), "advertised.listeners")
 }
 

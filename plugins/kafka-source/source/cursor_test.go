@@ -75,24 +75,16 @@ func (h *host) wantCursors(want string) {
 	}
 }
 
-// epoch is the leader epoch of partition 0.
-func (b *broker) epoch(topic string) int32 {
-	b.t.Helper()
-	ts, err := b.admin.ListTopics(b.t.Context(), topic)
-	if err != nil {
-		b.t.Fatal(err)
-	}
-	return ts[topic].Partitions[0].LeaderEpoch
-}
+// epoch is the leader epoch of partition 0. A client would answer from its cache.
+func (b *broker) epoch(topic string) int32 { return b.PartitionInfo(topic, 0).Epoch }
 
-// moveLeader has another broker lead partition 0.
+// moveLeader has the next broker lead partition 0.
 func (b *broker) moveLeader(topic string) {
 	b.t.Helper()
-	before := b.epoch(topic)
-	b.poll("another leader", func() bool {
-		b.ShufflePartitionLeaders()
-		return b.epoch(topic) > before
-	})
+	next := (b.PartitionInfo(topic, 0).Leader + 1) % int32(len(b.ListenAddrs()))
+	if err := b.MoveTopicPartition(topic, 0, next); err != nil {
+		b.t.Fatal(err)
+	}
 }
 
 // TestDivergedAfterAStart: the log was cut while nobody read it. The cursor

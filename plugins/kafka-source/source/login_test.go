@@ -53,8 +53,7 @@ func TestCertificatesAreReadAgain(t *testing.T) {
 	writeCertificate(t, pair, time.Date(2020, 2, 3, 4, 5, 6, 0, time.UTC))
 	b.ControlKey(int16(kmsg.Fetch), func(kmsg.Request) (kmsg.Response, error, bool) { return nil, errors.New("hang up"), true })
 	h.untilWaiting("expired on 2020-02-03T04:05:06Z", pair, "retrying for")
-	set.StartupTimeout = time.Second
-	if err := newHost(t).open(set).untilFailure(sdk.KindRetryable, "expired on 2020-02-03"); strings.Contains(err.Error(), "addresses") {
+	if err := failedStart(t, set).untilFailure(sdk.KindRetryable, "expired on 2020-02-03"); strings.Contains(err.Error(), "addresses") {
 		t.Errorf("%q blames the addresses", err)
 	}
 	writeCertificate(t, pair, time.Now().Add(time.Hour))
