@@ -40,7 +40,7 @@ func (s *scanner) between(n succession, newestFirst []rotation) (files []*file, 
 	}
 	old := s.renamedTo(n, newestFirst)
 	for _, c := range slices.Backward(unseen) {
-		if !s.cameBetween(n, c, old) || s.isArchiveOfNext(n, c) || holdsOnlyHeader(c, s.layout.headLines()-1) {
+		if !s.cameBetween(n, c, old) || s.isArchiveOfNext(n, c) || s.layout.isBare(c) {
 			continue
 		}
 		switch f := s.rotationAs(n.old.name, c); {

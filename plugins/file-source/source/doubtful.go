@@ -11,56 +11,57 @@ import (
 
 // doubt is what a lineage leaves unread.
 type doubt struct {
-	name  string
-	paths []string // the sink may lack them
+	name   string
+	unread []rotation // the sink may lack them
 	// twins are copies that begin like the live log, at which the sink had witness.
-	twins   []string
+	twins   []rotation
 	witness content.Witness
 }
 
 func (l *lineage) doubt() doubt {
-	d := doubt{name: l.name, paths: l.doubtful()}
+	d := doubt{name: l.name, unread: l.doubtful()}
 	if l.live == nil || !l.live.begun {
 		return d
 	}
 	d.witness = l.live.resumed
 	for _, a := range slices.Backward(l.past) {
 		twin := a.copied && a.file != nil && headOf(a.file.stream) == headOf(l.live.stream)
-		if twin && !a.begun() && a.size > d.witness.End && !slices.Contains(d.paths, a.path) {
-			d.twins = append(d.twins, a.path)
+		if twin && !a.begun() && a.size > d.witness.End && !slices.Contains(d.unread, a.rotation) {
+			d.twins = append(d.twins, a.rotation)
 		}
 	}
 	return d
 }
 
 // doubtful lists the rotations that are not read although the sink may lack them.
-func (l *lineage) doubtful() (paths []string) {
+func (l *lineage) doubtful() (unread []rotation) {
 	known := slices.ContainsFunc(l.past, ancestor.begun)
 	if !known && l.live != nil && l.live.begun {
 		return nil // they were named when the live file was new
 	}
 	for _, a := range slices.Backward(l.past) {
 		if !a.begun() && (!known || l.followsBegun(a)) && (a.passed || !l.missed(a)) {
-			paths = append(paths, a.path)
+			unread = append(unread, a.rotation)
 		}
 	}
-	return paths
+	return unread
 }
 
 // warnOfMissed names the doubtful rotations of each log whose streams have all started.
 func (r *reader) warnOfMissed() {
 	for _, d := range r.table.takeDoubts() {
-		r.warnOfUnread(d.name, append(d.paths, r.hiddenCuts(d)...))
+		unread := append(d.unread, r.hiddenCuts(d)...)
+		r.warnOfUnread(d.name, pathsOf(slices.DeleteFunc(unread, newLayout(r.set).isBare)))
 	}
 }
 
 // hiddenCuts are the twins that hold all that was delivered, if the log does too. A cut
 // does not show where the sink has no more of a log than its banner.
-func (r *reader) hiddenCuts(d doubt) []string {
+func (r *reader) hiddenCuts(d doubt) []rotation {
 	if len(d.twins) == 0 || !fits(r.root.join(d.name), d.witness) {
 		return nil
 	}
-	return slices.DeleteFunc(d.twins, func(path string) bool { return !fits(path, d.witness) })
+	return slices.DeleteFunc(d.twins, func(c rotation) bool { return !fits(c.path, d.witness) })
 }
 
 // warnOfHiddenCuts does the same for a log that was seen to shrink, and still has all that was delivered.

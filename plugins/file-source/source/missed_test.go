@@ -121,3 +121,29 @@ func TestCutOftenWhileNotRunning(t *testing.T) {
 		})
 	}
 }
+
+func TestRotationsWithoutRecordsAreNotNamed(t *testing.T) {
+	wide := strings.Repeat("x", maxHead-1) + "\n"
+	for name, c := range map[string]struct {
+		format, rotation, text string
+		named                  bool
+	}{
+		"a header":                 {"csv", "a.log.1", "id\n", false},
+		"a compressed header":      {"csv", "a.log.1.gz", gz(t, "id\n"), false},
+		"compressed and empty":     {"text", "a.log.1.gz", gz(t, ""), false},
+		"a header and a record":    {"csv", "a.log.1", "id\n0\n", true},
+		"a header as long as read": {"csv", "a.log.1.gz", gz(t, wide+"0\n"), true},
+		"a line":                   {"text", "a.log.1", "0\n", true},
+		"damaged":                  {"text", "a.log.1.gz", gz(t, "0\n")[:10], true},
+	} {
+		scene(t, name, func(t *testing.T, h *host, dir string) {
+			put(t, dir, c.rotation, c.text)
+			put(t, dir, "a.log", "id\n1\n")
+			h.open(dir, logs+fmt.Sprintf(`,"format":%q`, c.format))
+			elapse(2 * time.Second)
+			if said := h.said(); contains(said, unreadWarning) != c.named {
+				t.Errorf("want a warning: %t\n%s", c.named, said)
+			}
+		})
+	}
+}

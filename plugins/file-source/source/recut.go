@@ -1,6 +1,7 @@
 package source
 
 import (
+	"os"
 	"slices"
 	"strings"
 	"time"
@@ -92,10 +93,18 @@ func (s *scanner) abandonTrail(p *place) {
 }
 
 // holdsNothing reports whether c is an empty log that was compressed.
-func holdsNothing(c rotation) bool { return holdsOnlyHeader(c, 0) }
+func holdsNothing(c rotation) bool { return endsAfter(c.path, 0) }
 
-// holdsOnlyHeader reports whether c ends with its first lines.
-func holdsOnlyHeader(c rotation, lines int) bool {
-	head, err := headAt(c.path, lines+1)
-	return err == nil && len(head) == endOfLine(head, lines)
+// isBare reports whether c is empty but for its header, and still lies where it was seen.
+func (l *layout) isBare(c rotation) bool {
+	if c.size >= maxHead || !endsAfter(c.path, l.headLines()-1) {
+		return false
+	}
+	info, err := os.Stat(c.path)
+	return err == nil && seenAs(info).sameAs(c.seen)
+}
+
+func endsAfter(path string, lines int) bool {
+	head, err := headAt(path, lines+1)
+	return err == nil && len(head) < maxHead && len(head) == endOfLine(head, lines)
 }
