@@ -31,6 +31,8 @@ type column struct {
 	notNull, hasDefault, generated bool
 	// folded says that its collation can take different texts for equal.
 	folded bool
+	// collate is the clause of a key whose index has another collation.
+	collate string
 }
 
 func (r *relation) column(name string) *column {
@@ -108,19 +110,4 @@ func (r *relation) readColumns(ctx context.Context, conn *pgx.Conn) error {
 		return nil
 	})
 	return err
-}
-
-// hasKey reports whether "on conflict" can name these columns.
-func (r *relation) hasKey(ctx context.Context, conn *pgx.Conn, names []string) (ok bool, err error) {
-	err = conn.QueryRow(ctx, `select coalesce(bool_and(indimmediate), false) from pg_index
-		where indrelid = $1 and indisunique and indisvalid and indpred is null and indnkeyatts = cardinality($2::text[])
-		and $2 <@ array(select attname::text from pg_attribute where attrelid = $1 and attnum = any(indkey[0:indnkeyatts - 1]))`, r.oid, names).Scan(&ok)
-	return ok, err
-}
-
-// primaryKeyWithin names the primary key if it has no columns but these.
-func (r *relation) primaryKeyWithin(ctx context.Context, conn *pgx.Conn, names []string) (name string, err error) {
-	err = conn.QueryRow(ctx, `select coalesce(min(conname::text), '') from pg_constraint where conrelid = $1 and contype = 'p'
-		and $2::text[] @> array(select attname::text from pg_attribute where attrelid = $1 and attnum = any(conkey))`, r.oid, names).Scan(&name)
-	return name, err
 }

@@ -145,28 +145,3 @@ func (w *Writer) usable(ctx context.Context, name string, commands []rawtable.Co
 	}
 	return rel, rawtable.CheckWritable(ctx, w.conn, rel.oid, commands...)
 }
-
-func (w *Writer) checkKey(ctx context.Context, t *target) error {
-	if !t.upsert {
-		return nil
-	}
-	names := namesOf(t.keys)
-	if ok, err := t.rel.hasKey(ctx, w.conn, names); err != nil || ok {
-		return err
-	}
-	sql, err := w.keySQL(ctx, t, list(names, quote))
-	if err != nil {
-		return err
-	}
-	return sdk.Errorf(sdk.KindFatal, "", "upsert needs a unique index on exactly the contract's primary key, and none that is deferrable. Change the contract, or run: %s", sql)
-}
-
-// keySQL replaces a primary key of the contract's columns, which would go on refusing
-// rows that differ only in the new key. A key that the table fills itself stays.
-func (w *Writer) keySQL(ctx context.Context, t *target, columns string) (string, error) {
-	old, err := t.rel.primaryKeyWithin(ctx, w.conn, namesOf(t.fields))
-	if old == "" {
-		return fmt.Sprintf("create unique index on %s (%s);", t.name, columns), err
-	}
-	return fmt.Sprintf("alter table %s drop constraint %s, add primary key (%s);", t.name, quote(old), columns), err
-}

@@ -87,7 +87,7 @@ func (t *target) removeSQL(source string) string {
 }
 
 func (t *target) sameKeySQL() string {
-	return "(" + fieldsOf("t", t.keys) + ") = (" + fieldsOf("s", t.keys) + ")"
+	return "(" + fieldsOf("t", t.keys) + ") = (" + list(t.keys, func(f field) string { return f.of("s") + f.collate }) + ")"
 }
 
 // winsSQL is true if a new row replaces the one that the table has.

@@ -1,0 +1,49 @@
+//go:build services
+
+package sink
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+)
+
+func TestTypedKeysAreComparedAsTheirIndexDoes(t *testing.T) {
+	r := newTypedRig(t, "upsert", `create collation "No case" (provider = icu, locale = 'und-u-ks-level2', deterministic = false)`)
+	const exact, caseless = "1|A 3|B 4|b 5|C", "4|B 5|C"
+	var filler []event // enough for the staging table
+	for i := range 70 {
+		filler = append(filler, del(nil, nil, fmt.Sprint(i)), put(100+i, 0, fmt.Sprint("x", i)))
+	}
+	for name, c := range map[string]struct{ table, want string }{
+		"the column's":   {`(note text collate "No case" primary key)`, caseless},
+		"a wider one":    {`(note text); create unique index on $T (note collate "No case")`, caseless},
+		"a narrower one": {`(note varchar collate "No case"); create unique index on $T (note collate "C")`, exact},
+		"both":           {`(note text primary key); create unique index on $T (note collate "No case") include (note)`, caseless},
+	} {
+		for _, more := range [][]event{nil, filler} {
+			r.sub(fmt.Sprint(name, " beside ", len(more)), func(r *typedRig) {
+				r.contracts[0].PrimaryKey = []string{"note"}
+				r.query("create table $T " + c.table)
+				h := r.start()
+				h.write(0, put(1, 1, "A"), put(2, 2, "a"))
+				h.write(2, slices.Concat([]event{del(nil, nil, "a"), put(3, 3, "B"), put(4, 4, "b"), put(5, 5, "C")}, more)...)
+				r.want("select id, note from $T where id < 100 order by 1", c.want)
+				r.want("select count(*) from $T_refused", "0")
+			})
+		}
+	}
+}
+
+func TestTypedDeleteUsesAnIndexWithItsOwnCollation(t *testing.T) {
+	r := newTypedRig(t, "upsert", `create table orders (note text); create unique index on orders (note collate "POSIX");
+		create table scans (n bigint);
+		create function count_scans() returns trigger language plpgsql as
+			'begin insert into scans values (pg_stat_get_xact_numscans(tg_relid)); return null; end';
+		create trigger count_scans after delete on orders for each row execute function count_scans()`)
+	r.contracts[0].PrimaryKey, r.dsn = []string{"note"}, r.dsn+"&enable_seqscan=off"
+	h := r.start()
+	h.write(0, put(1, 1, "a"))
+	h.write(1, del(nil, nil, "a"))
+	r.want("select n from scans", "0")
+}
