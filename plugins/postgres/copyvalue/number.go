@@ -51,9 +51,17 @@ func integer(a arrow.Array, i int) (int64, bool) {
 		return a.Value(i), true
 	case *array.Int32:
 		return int64(a.Value(i)), true
+	case *array.Float32:
+		return whole(float64(a.Value(i)))
+	case *array.Float64:
+		return whole(a.Value(i))
 	}
 	n, err := strconv.ParseInt(string(shortest(appendDigits(nil, a, i))), 10, 64)
 	return n, err == nil
+}
+
+func whole(f float64) (int64, bool) {
+	return int64(f), f == math.Trunc(f) && -0x1p63 <= f && f < 0x1p63
 }
 
 func appendFloat4(dst []byte, a arrow.Array, i int) ([]byte, error) {

@@ -38,6 +38,8 @@ var conversions = []struct {
 	{kind("float64"), "", []any{math.NaN(), math.Inf(-1), 5e-324}, "NaN -Infinity 5e-324", nil},
 	{kind("float64"), "real", []any{0.1, math.Inf(1)}, "0.1 Infinity", []any{0.123456789012, 1e300, 1e-300}},
 	{kind("float64"), "integer", []any{30.0}, "30", []any{0.5, math.NaN()}},
+	{kind("float32"), "integer", []any{2147483520.0}, "2147483520", []any{2147483648.0}},
+	{kind("float64"), "bigint", []any{0x1p60, -0x1p63}, "1152921504606846976 -9223372036854775808", []any{0x1p63, math.Inf(-1)}},
 	{kind("float64"), "numeric(5,2)", []any{-0.1, math.NaN()}, "-0.10 NaN", []any{0.001, 1000, math.Inf(1)}},
 	{decimal(38, 9), "", []any{"-99999999999999999999999999999.999999999", "0.000000001"}, "-99999999999999999999999999999.999999999 0.000000001", nil},
 	{decimal(9, 4), "price", []any{"1.5", "0"}, "1.50 0.00", []any{"1.505", "-1"}},
