@@ -198,3 +198,11 @@ func TestTypedPositionsBelongToTheTableSetting(t *testing.T) {
 		})
 	}
 }
+
+func TestTypedAdviceKeepsTheBytesOfText(t *testing.T) {
+	r := newTypedRig(t, "append", `create table orders (note text); insert into orders values ('dir\101')`)
+	r.contracts[0].Columns[2] = nullable("note", "bytes")
+	r.query(r.refusesToStart("is no type for bytes"))
+	r.start()
+	r.want("select convert_from(note, 'UTF8') from $T", `dir\101`)
+}

@@ -150,7 +150,11 @@ func (t *target) unwritten() []column {
 func (t *target) written() []field { return slices.Concat(t.fields, t.origins) }
 
 func (t *target) wrongType(c *column, values, want string) string {
-	return t.advise(c, fmt.Sprintf("is %s, which is no type for %s", c.declared, values), fmt.Sprintf("type %s using %s::text::%[1]s", want, quote(c.name)))
+	converted := quote(c.name) + "::text::" + want
+	if want == "bytea" { // a cast would take backslashes for escapes
+		converted = "convert_to(" + quote(c.name) + "::text, 'UTF8')"
+	}
+	return t.advise(c, fmt.Sprintf("is %s, which is no type for %s", c.declared, values), "type "+want+" using "+converted)
 }
 
 func (t *target) advise(c *column, problem, change string) string {
