@@ -47,7 +47,7 @@ func (w *Writer) upsert(ctx context.Context, t *target, rows []row) error {
 }
 
 func (t *target) takesCopy() bool {
-	return !t.upsert && !t.rel.rowSecurity && !slices.ContainsFunc(t.fields, func(f field) bool { return f.typ.Parsed() })
+	return !t.upsert && !t.rel.rowSecurity && !t.parses()
 }
 
 // stageSQL goes through a temporary table that ends with the transaction: one that

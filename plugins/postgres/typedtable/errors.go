@@ -13,8 +13,10 @@ const (
 	invalidText           = "22P02"
 	foreignKeyViolation   = "23503"
 	insufficientPrivilege = "42501"
+	syntaxError           = "42601"
 	lockNotAvailable      = "55P03"
 	queryCanceled         = "57014"
+	internalError         = "XX000"
 )
 
 var (
@@ -28,7 +30,7 @@ var (
 func Refuses(err error) bool {
 	_, misfit := errors.AsType[*misfitError](err)
 	v := verdict.Of(err)
-	return misfit || v == verdict.Data || v == verdict.Exists
+	return misfit || errors.Is(err, errUnparsed) || v == verdict.Data || v == verdict.Exists
 }
 
 // explain recognizes the failure of pinSQL. A value with the same words may be

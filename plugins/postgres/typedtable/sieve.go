@@ -22,9 +22,11 @@ type sieve struct {
 	refused map[record]error
 }
 
+const undoSQL = "rollback to twg"
+
 var (
 	keepWindow = []string{"release twg", "savepoint twg"}
-	undoWindow = []string{"rollback to twg"}
+	undoWindow = []string{undoSQL}
 )
 
 // maxPasses bounds how often a row is tried that lacks what a later row may bring.
@@ -72,7 +74,10 @@ func (s *sieve) pass(ctx context.Context, rows []row) error {
 			rows, window = rows[n:], min(2*window, maxWindow)
 			continue
 		}
-		if at < 0 || at >= n || !Refuses(err) {
+		if at < 0 || at >= n {
+			return err
+		}
+		if err = s.blame(ctx, rows[at], err); !Refuses(err) {
 			return err
 		}
 		from, to := recordAt(rows, at)

@@ -96,15 +96,20 @@ func (w *Writer) writeRows(ctx context.Context, k *work, careful bool) (Kept, er
 		}
 		return k.refuse(causes)
 	}
+	return nil, k.suspect(w.writeAll(ctx, k))
+}
+
+// writeAll fails if a table refuses any row.
+func (w *Writer) writeAll(ctx context.Context, k *work) error {
 	if slices.ContainsFunc(k.rows, row.mayCascade) {
-		return nil, w.sendInOrder(ctx, k)
+		return w.sendInOrder(ctx, k)
 	}
 	for _, t := range k.targets {
 		if err := w.bulk(ctx, t, k.rowsOf(t)); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	return nil, w.exec(ctx, "")
+	return w.exec(ctx, "")
 }
 
 // finish writes the refused records first: they decide whether deletes are noted.
