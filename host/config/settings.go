@@ -50,13 +50,21 @@ func CheckSettings(s *Settings, schema []sdk.Attribute) (sdk.Settings, Diagnosti
 // Texts are the strings of one setting, read without its plugin. Mistakes are for
 // CheckSettings to report.
 func (s *Settings) Texts(name string) (texts []string) {
-	if a := s.body.Attributes[name]; a != nil {
-		v, diags := a.Expr.Value(s.ctx)
-		if v, _ = v.UnmarkDeep(); diags.HasErrors() || v.IsNull() || !v.IsWhollyKnown() || setNames(&texts, v) != nil {
-			return nil
-		}
+	if v := s.value(name); v.IsNull() || setNames(&texts, v) != nil {
+		return nil
 	}
 	return texts
+}
+
+// value is null unless the setting is there and can be evaluated.
+func (s *Settings) value(name string) cty.Value {
+	if a := s.body.Attributes[name]; a != nil {
+		v, diags := a.Expr.Value(s.ctx)
+		if v, _ = v.UnmarkDeep(); !diags.HasErrors() && v.IsWhollyKnown() {
+			return v
+		}
+	}
+	return cty.NullVal(cty.DynamicPseudoType)
 }
 
 type settingsCheck struct {

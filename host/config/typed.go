@@ -15,6 +15,7 @@ func (c *roleCheck) tables(source *sdk.Capabilities, sinks []*sdk.Capabilities) 
 	if c.p.RoutesInDoubt() {
 		return
 	}
+	c.delimiters()
 	for i, caps := range sinks {
 		if typed(caps) && !c.p.Sinks[i].IsTrail() {
 			c.typedSink(c.p.Sinks[i], caps)
