@@ -43,6 +43,9 @@ func askTheDecimal(tree *ast.AST, e ast.Expr) {
 	if name == operators.In && seeksDecimal(tree.GetType(args[0].ID()), tree.GetType(args[1].ID())) {
 		tree.SetReference(e.ID(), ast.NewFunctionReference(decimalIn))
 	}
+	if len(args) == 2 && tree.GetType(args[1].ID()).IsExactType(types.DynType) {
+		allowForDecimal(tree, e)
+	}
 	if len(args) != 2 || !tree.GetType(args[1].ID()).IsExactType(decimalType) {
 		return
 	}
@@ -50,6 +53,19 @@ func askTheDecimal(tree *ast.AST, e ast.Expr) {
 		slices.Reverse(args)
 	} else if ids := tree.GetOverloadIDs(e.ID()); len(ids) > 1 && strings.HasSuffix(ids[0], name+"decimal") {
 		tree.SetReference(e.ID(), ast.NewFunctionReference(ids[0]))
+	}
+}
+
+// allowForDecimal compares with a right operand of unknown type, which is a decimal
+// if it is a long number.
+func allowForDecimal(tree *ast.AST, e ast.Expr) {
+	name, args := e.AsCall().FunctionName(), e.AsCall().Args()
+	if name == operators.Equals || name == operators.NotEquals {
+		if tree.GetType(args[0].ID()).IsExactType(types.IntType) {
+			slices.Reverse(args)
+		}
+	} else if _, compares := accepts[name]; compares {
+		tree.SetReference(e.ID(), ast.NewFunctionReference(anyOperands+name))
 	}
 }
 

@@ -2,6 +2,7 @@ package expr
 
 import (
 	"fmt"
+	"math"
 	"math/big"
 	"reflect"
 	"regexp"
@@ -68,6 +69,9 @@ func (d decimal) Divide(v Val) Val {
 }
 
 func (d decimal) Compare(v Val) Val {
+	if f, ok := v.(types.Double); ok && math.IsInf(float64(f), 0) {
+		return types.Double(0).Compare(f)
+	}
 	return withDecimal(v, func(other decimal) Val { return types.Int(d.r.Cmp(other.r)) })
 }
 

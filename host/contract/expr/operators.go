@@ -2,6 +2,7 @@ package expr
 
 import (
 	"fmt"
+	"math"
 
 	"cel.dev/cel-go/cel"
 	"cel.dev/cel-go/common/decls"
@@ -22,6 +23,8 @@ func decimalFunctions() []cel.EnvOption {
 		operator(operators.Divide, decimalType, decimal.Divide),
 		comparison(operators.Less, -1, -1), comparison(operators.LessEquals, -1, 0),
 		comparison(operators.Greater, 1, 1), comparison(operators.GreaterEquals, 0, 1),
+		anyComparison(operators.Less), anyComparison(operators.LessEquals),
+		anyComparison(operators.Greater), anyComparison(operators.GreaterEquals),
 	)
 }
 
@@ -55,6 +58,40 @@ func comparison(name string, lowest, highest types.Int) cel.EnvOption {
 		}
 		return result
 	})
+}
+
+// anyOperands begins the overloads that compare whatever they meet, decimals included.
+const anyOperands = "any"
+
+func anyComparison(name string) cel.EnvOption {
+	want := accepts[name]
+	return cel.Function("@any"+name, cel.Overload(anyOperands+name, []*cel.Type{cel.DynType, cel.DynType}, cel.BoolType,
+		cel.BinaryBinding(func(left, right Val) Val {
+			if isNaN(left) || isNaN(right) {
+				return types.False
+			}
+			result := order(left, right)
+			if sign, ok := result.(types.Int); ok {
+				return types.Bool(want[1+sign])
+			}
+			return result
+		})))
+}
+
+func isNaN(v Val) bool {
+	f, ok := v.(types.Double)
+	return ok && math.IsNaN(float64(f))
+}
+
+// order asks the decimal, since CEL's numbers know none.
+func order(left, right Val) Val {
+	if d, ok := right.(decimal); ok && (left.Type() == types.IntType || left.Type() == types.DoubleType) {
+		return -d.Compare(left).(types.Int)
+	}
+	if c, ok := left.(traits.Comparer); ok {
+		return c.Compare(right)
+	}
+	return types.NoSuchOverloadErr()
 }
 
 var operands = [][]*cel.Type{
