@@ -74,7 +74,7 @@ func newBuilder(c *Contract, mode Mode, r *reader) *builder {
 
 func (b *builder) addCell(f *field) {
 	reading := f.reading
-	if b.debezium() && f.origin <= fromEnvelope {
+	if b.debezium() && f.inTable() {
 		reading.Dialect = &b.dialect
 	}
 	c := cell{field: f, buffer: column.New(f.Type, reading)}

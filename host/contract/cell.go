@@ -87,20 +87,25 @@ func (b *builder) fillCell(c *cell, keyOnly bool) error {
 func (b *builder) lookUp(c *cell) (value.Value, error) {
 	switch c.origin {
 	case fromValue:
-		if b.placeholder != nil && b.placeholder.is(c.top.value) {
-			return nil, errUnchanged
-		}
-		return c.slot.value, nil
+		return c.slot.value, b.unsent(c, c.top.value, c.path == nil)
 	case fromKey:
 		return b.keyPart(c, c.path)
 	case fromEnvelope:
-		return b.reader.root.At(c.path), nil
+		return b.envelopePart(c)
 	case fromExpr:
 		return b.compute(c)
 	}
 	b.scratch.Reset()
 	b.reader.addFact(&b.scratch, c.source, c.Type.Kind)
 	return b.scratch.Root(), b.scratch.Err()
+}
+
+func (b *builder) envelopePart(c *cell) (value.Value, error) {
+	event := b.reader.root
+	if !c.within("after") {
+		return event.At(c.path), nil
+	}
+	return event.At(c.path), b.unsent(c, event.At(c.path[:min(2, len(c.path))]), len(c.path) == 1)
 }
 
 // keyPart gives bytes the key as it is, and a string too unless it decodes to text.

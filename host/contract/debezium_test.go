@@ -95,3 +95,32 @@ func TestDebeziumDeleteOutsideTheReplicaIdentity(t *testing.T) {
 		{"n":0} => `+deletion+`{"id":0,"n":0}} -> delete 0
 		{"id":2} => {"op":"d","source":{"connector":"mysql"},"before":{"id":2,"n":0}} -> delete 0`)
 }
+
+func TestDebeziumUnchangedValuesInOtherShapes(t *testing.T) {
+	const dates = `{"schema":{"fields":[{"field":"after","fields":[{"field":"v","items":{"name":"io.debezium.time.Date"}}]}]},"payload":`
+	for _, c := range []struct{ column, record, want string }{
+		{"list(date)", dates + `{"op":"u","after":{"id":1,"v":[63,63]}}}`, "1 unchanged"},
+		{"list(date)", dates + `{"op":"u","after":{"id":1,"v":[63,64]}}}`, `1 ["1970-03-05","1970-03-06"]`},
+		{"string; from envelope:/after/v", `{"op":"u","after":{"id":1,"v":"??"}}`, "1 unchanged"},
+		{"json; from value", `{"op":"u","after":{"id":1,"v":"??"}}`, "!contract(v) it needs"},
+		{"json; from envelope:/after", `{"op":"u","after":{"id":1,"v":"??"}}`, "!contract(v) it needs"},
+		{"json; from value", `{"op":"d","before":{"id":1,"v":"??"}}`, "delete 1 null"},
+		{"struct(v string); from value", `{"op":"u","after":{"id":1,"v":"??"}}`, "!contract(v) it needs"},
+		{"struct(id int32); from value", `{"op":"u","after":{"id":1,"v":"??"}}`, `1 {"id":1}`},
+	} {
+		s := changes("id int32", "v "+c.column)
+		s.Placeholder = "??"
+		expect(t, setOf(s), Upsert, c.record+" -> "+c.want)
+	}
+}
+
+func TestDebeziumOwnTimesAreInstants(t *testing.T) {
+	const event = `{"op":"c","after":{"id":1,"at":0},"source":{"ts_ms":0}} -> 1 `
+	for column, want := range map[string]string{
+		"timestamp(ms); from envelope:/source/ts_ms":       `"1970-01-01T00:00:00Z"`,
+		"timestamp(ms,local); from envelope:/source/ts_ms": `"1970-01-01T09:00:00"`,
+		"timestamp(ms); from envelope:/after/at":           `"1969-12-31T15:00:00Z"`,
+	} {
+		expect(t, setOf(changes("id int32", "v "+column+"; zone Asia/Tokyo")), Append, event+want)
+	}
+}

@@ -79,6 +79,15 @@ func steps(pointer string) []string {
 	return path
 }
 
+// inTable reports that s is in a row of Debezium's source table, not in what Debezium says of it.
+func (s source) inTable() bool {
+	return s.origin < fromEnvelope || s.within("before") || s.within("after")
+}
+
+func (s source) within(image string) bool {
+	return s.origin == fromEnvelope && len(s.path) > 0 && s.path[0] == image
+}
+
 var typesOfOrigin = map[origin][]sdk.TypeKind{
 	fromTopic:     {sdk.TypeString},
 	fromPartition: {sdk.TypeInt32, sdk.TypeInt64},

@@ -6,9 +6,11 @@ import (
 	"encoding/base64"
 	"encoding/hex"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/twg-io/twg/host/contract/value"
+	"github.com/twg-io/twg/sdk"
 )
 
 var (
@@ -60,12 +62,43 @@ func (p *placeholder) isNumbers(list value.Value) bool {
 	}
 	rest := p.text
 	for m := range list.Members() {
-		if n, ok := m.Int(); !ok || n != int64(int8(rest[0])) {
+		if n, ok := sentAs(m); !ok || n != int64(int8(rest[0])) {
 			return false
 		}
 		rest = rest[1:]
 	}
 	return true
+}
+
+// sentAs is the integer that v was before a schema made it a date.
+func sentAs(v value.Value) (int64, bool) {
+	if v.Kind() == value.Date {
+		return v.Days(), true
+	}
+	return v.Int()
+}
+
+// unsent says why a column lacks its value, which lies in top: a field of the changed
+// row, or the whole row. An upsert cannot keep a part of a column.
+func (b *builder) unsent(c *cell, top value.Value, wholeRow bool) error {
+	switch {
+	case b.placeholder == nil:
+		return nil
+	case b.placeholder.is(top):
+		return errUnchanged
+	case !wholeRow || !b.upsert:
+		return nil
+	}
+	for m := range top.Members() {
+		if b.placeholder.is(m) && c.keeps(m.Name()) {
+			return errNeedsUnchanged
+		}
+	}
+	return nil
+}
+
+func (f *field) keeps(member string) bool {
+	return f.Type.Kind != sdk.TypeStruct || slices.ContainsFunc(f.Type.Fields, func(m sdk.Column) bool { return m.Name == member })
 }
 
 func (b *builder) markUnchanged(column int) {
