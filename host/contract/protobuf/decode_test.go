@@ -81,6 +81,9 @@ var values = []struct{ head, fields, text, columns, json string }{
 		`a{} b{fields{key:"k" value{list_value{values{null_value:0} values{number_value:1.5}}}}}`, "a int64, b json", `{"a":0,"b":{"k":[null,1.5]}}`},
 	{importing("google/type/date", "google/type/timeofday"), `repeated google.type.Date a = 1; google.type.TimeOfDay b = 2;`,
 		`a{year:1900 month:2 day:28} a{year:1900 month:2 day:29} b{hours:13 seconds:5}`, "a list(date), b time", `{"a":["1900-02-28","1900-02-29"],"b":"13:00:05"}`},
+	{importing("google/type/decimal"), `repeated google.type.Decimal a = 1;`,
+		`a{value:"+2.5"} a{value:"-.5"} a{value:"2."} a{} a{value:"007.50"} a{value:"0.E+3"} a{value:"."} a{value:"1,5"}`,
+		"a list(decimal(38,18))", `{"a":["2.5","-0.5","2","0","7.50","0E+3",".","1,5"]}`},
 	{importing("confluent/meta", "confluent/type/decimal"), priced, `a{value:"\xff" scale:2}`, "a decimal(9,2)", `{"a":-0.01}`},
 	{importing("confluent/meta", "confluent/type/decimal"),
 		priced + `repeated .M.BEntry b = 2; optional int32 c = 3; message BEntry { option map_entry = true; string key = 1; int32 value = 2; }`,
@@ -136,6 +139,10 @@ func TestEvolution(t *testing.T) {
 		{"added", `int32 a = 1;`, `int32 a = 1; string b = 2; optional int32 c = 3;`, `a:1`, `{"a":1,"b":""}`},
 		{"not known yet", `int32 a = 1; int32 b = 2;`, `int32 a = 1;`, `b:2`, `{"a":0,"b":2}`},
 		{"renamed", `int32 a = 1; M m = 2;`, `int64 b = 1; M m = 2;`, `a:1 m{a:2}`, `{"b":1,"m":{"b":2}}`},
+		{"text becomes bytes", `string a = 1; map<int32, string> b = 2;`, `bytes a = 1; map<int32, bytes> b = 2;`, `a:"abcd" b{key:1 value:"a"}`, `{"a":"YWJjZA==","b":{"1":"YQ=="}}`},
+		{"bytes become text", `bytes a = 1;`, `string b = 1;`, `a:"abcd"`, `{"b":"abcd"}`},
+		{"type renamed", `message S { int32 p = 1; S s = 2; } S s = 1;`, `message T { int32 q = 1; T s = 2; int32 n = 3; } T s = 1;`, `s{s{p:5}}`, `{"s":{"q":0,"s":{"q":5,"n":0},"n":0}}`},
+		{"type divided", `message S { int32 p = 1; } S s = 1; S t = 2;`, `message T { int32 q = 1; } message U { int32 r = 1; } T s = 1; U t = 2;`, `s{p:1} t{p:2}`, `{"s":{"q":1},"t":{"r":2}}`},
 		{"numbered anew", `int32 b = 1;`, `optional int32 a = 1; int32 b = 2;`, `b:2`, `{"b":2}`},
 	} {
 		writer, reader := compile(t, proto3+"message M {"+c.writer+"}"), compile(t, proto3+"message M {"+c.reader+"}")

@@ -52,7 +52,7 @@ func planUnchecked(desc protoreflect.FileDescriptor) (_ *File, err error) {
 			err = fmt.Errorf("%s is no valid descriptor: %v", desc.Path(), cause)
 		}
 	}()
-	return plan(desc, &File{}), nil
+	return plan(desc), nil
 }
 
 // Select returns the message of a full name, or the first one without a name.
@@ -76,7 +76,3 @@ func (f *File) Messages() (names []string) {
 	}
 	return names
 }
-
-// As returns a file that decodes what f wrote the way reader describes it: with the
-// reader's names for renamed fields, and its defaults for missing ones.
-func (f *File) As(reader *File) *File { return plan(f.desc, reader) }

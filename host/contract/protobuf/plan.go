@@ -29,10 +29,10 @@ type field struct {
 	preset   cell
 }
 
-type planner struct{ file, reader *File }
+type planner struct{ file *File }
 
-func plan(desc protoreflect.FileDescriptor, reader *File) *File {
-	p := planner{&File{desc: desc, messages: map[protoreflect.FullName]*Message{}}, reader}
+func plan(desc protoreflect.FileDescriptor) *File {
+	p := planner{&File{desc: desc, messages: map[protoreflect.FullName]*Message{}}}
 	p.all(desc.Messages())
 	return p.file
 }
@@ -54,9 +54,6 @@ func (p planner) message(desc protoreflect.MessageDescriptor) *Message {
 	for i := range desc.Fields().Len() {
 		f := p.field(desc.Fields().Get(i))
 		m.fields, m.byNumber[f.desc.Number()], m.oneofs = append(m.fields, f), int32(i), max(m.oneofs, f.oneof)
-	}
-	if reader := p.reader.messages[name]; reader != nil && m.known == nil {
-		m.adapt(reader)
 	}
 	return m
 }
@@ -85,23 +82,4 @@ func isMap(desc protoreflect.FieldDescriptor) bool {
 	}
 	entry := desc.Message().Fields()
 	return entry.Len() == 2 && entry.Get(0).Number() == 1 && entry.Get(0).Message() == nil
-}
-
-// adapt matches fields by name before number, because Kafka Connect numbers a
-// table's columns anew when one is dropped.
-func (m *Message) adapt(reader *Message) {
-	for _, wanted := range reader.fields {
-		if m.desc.Fields().ByName(wanted.desc.Name()) != nil {
-			continue
-		}
-		if i, ok := m.byNumber[wanted.desc.Number()]; ok && m.fields[i].renamedTo(wanted) {
-			m.fields[i].name = wanted.name
-		} else if !wanted.required {
-			m.fields = append(m.fields, wanted)
-		}
-	}
-}
-
-func (f *field) renamedTo(wanted field) bool {
-	return wanted.desc.ContainingMessage().Fields().ByName(f.desc.Name()) == nil && wireTypes[f.kind] == wireTypes[wanted.kind]
 }

@@ -1,8 +1,10 @@
 package protobuf
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 	"time"
 
@@ -29,7 +31,7 @@ var wellKnowns = map[protoreflect.FullName]*wellKnown{
 	"google.protobuf.Value":     {"enum double string bool message message", readValue, derive.JSON},
 	"google.type.Date":          {"int32 int32 int32", readDate, sdk.Type{Kind: sdk.TypeDate}},
 	"google.type.TimeOfDay":     {"int32 int32 int32 int32", readTime, sdk.Type{Kind: sdk.TypeTime}},
-	"google.type.Decimal":       {"string", unwrap, derive.AnyDecimal},
+	"google.type.Decimal":       {"string", readDecimalText, derive.AnyDecimal},
 	"confluent.type.Decimal":    {"bytes uint32 int32", readDecimal, derive.AnyDecimal},
 
 	"google.protobuf.FieldMask":   {kinds: "string", read: unwrap},
@@ -117,5 +119,19 @@ func readDecimal(d *Decoder, _ *Message, cs cells) error {
 		unscaled = []byte{0}
 	}
 	d.tree.Decimal(unscaled, int(int32(cs.last(2).n)))
+	return nil
+}
+
+var decimalText = regexp.MustCompile(`^(?:\+|(-))?0*(\d*)(?:\.|(\.\d+))?([eE][-+]?\d+)?$`)
+
+// readDecimalText respells what Google allows and JSON does not, such as +.5 and 007.
+func readDecimalText(d *Decoder, _ *Message, cs cells) error {
+	text := cmp.Or(string(cs.last(0).b), "0")
+	mantissa, _, _ := strings.Cut(strings.ToLower(text), "e")
+	if part := decimalText.FindStringSubmatch(text); part != nil && strings.ContainsAny(mantissa, "0123456789") {
+		d.tree.String(part[1] + cmp.Or(part[2], "0") + part[3] + part[4])
+	} else {
+		d.tree.Text(cs.last(0).b)
+	}
 	return nil
 }

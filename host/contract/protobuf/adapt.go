@@ -1,0 +1,88 @@
+package protobuf
+
+import (
+	"cmp"
+	"slices"
+
+	"google.golang.org/protobuf/reflect/protoreflect"
+)
+
+// maxPairs bounds the work for two schemas, which can grow with the product of their sizes.
+const maxPairs = 100_000
+
+// As returns a file that decodes what f wrote the way reader describes it: with the
+// reader's names for renamed fields, and its defaults for missing ones.
+func (f *File) As(reader *File) *File {
+	a := adapter{reader, map[[2]*Message]*Message{}}
+	out := &File{desc: f.desc, messages: map[protoreflect.FullName]*Message{}}
+	for name, m := range f.messages {
+		out.messages[name] = a.message(m, nil)
+	}
+	return out
+}
+
+type adapter struct {
+	reader *File
+	// done has the result for each writer and reader, which ends a recursion.
+	done map[[2]*Message]*Message
+}
+
+// message reads m as the reader's type of that name, or else as the type in its place.
+func (a adapter) message(m, inPlace *Message) *Message {
+	if m == nil || m.known != nil {
+		return m
+	}
+	if len(a.done) > maxPairs {
+		inPlace = nil
+	}
+	pair := [2]*Message{m, cmp.Or(a.reader.messages[m.desc.FullName()], inPlace)}
+	if a.done[pair] == nil {
+		a.done[pair] = new(*m)
+		a.adapt(a.done[pair], pair[1])
+	}
+	return a.done[pair]
+}
+
+func (a adapter) adapt(m, reader *Message) {
+	m.fields = slices.Clone(m.fields)
+	inPlace := make([]*Message, len(m.fields))
+	if reader != nil && reader.known == nil {
+		for _, wanted := range reader.fields {
+			if i := m.counterpart(wanted); i >= 0 {
+				inPlace[i] = wanted.message
+				m.fields[i].readAs(wanted)
+			} else if !wanted.required {
+				m.fields = append(m.fields, wanted)
+			}
+		}
+	}
+	for i := range inPlace {
+		m.fields[i].message = a.message(m.fields[i].message, inPlace[i])
+	}
+}
+
+func (f *field) readAs(wanted field) {
+	if f.name = wanted.name; isText(f.kind) && isText(wanted.kind) {
+		f.kind = wanted.kind
+	}
+}
+
+func isText(k protoreflect.Kind) bool {
+	return k == protoreflect.StringKind || k == protoreflect.BytesKind
+}
+
+// counterpart is the index of a wanted field, or -1. It goes by name before number,
+// because Kafka Connect numbers a table's columns anew when one is dropped.
+func (m *Message) counterpart(wanted field) int {
+	if same := m.desc.Fields().ByName(wanted.desc.Name()); same != nil {
+		return same.Index()
+	}
+	if i, ok := m.byNumber[wanted.desc.Number()]; ok && m.fields[i].renamedTo(wanted) {
+		return int(i)
+	}
+	return -1
+}
+
+func (f *field) renamedTo(wanted field) bool {
+	return wanted.desc.ContainingMessage().Fields().ByName(f.desc.Name()) == nil && wireTypes[f.kind] == wireTypes[wanted.kind]
+}
