@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/twg-io/twg/host/contract/derive"
@@ -134,8 +135,16 @@ func (w *walk) columnType(c choice) sdk.Type {
 		return w.nesting.List(&c.Value[0], func() sdk.Type { return w.column(place{c.Field("items"), c.document}).Type })
 	case c.kind == "string" && ok:
 		return formatted
+	case c.kind == "number" && c.Field("title").Text() == value.ConnectDecimal:
+		return connectDecimal(c.Field("connect.parameters"))
 	}
 	return sdk.Type{Kind: cmp.Or(plainTypes[c.kind], sdk.TypeJSON)}
+}
+
+func connectDecimal(parameters value.Value) sdk.Type {
+	precision, _ := strconv.Atoi(parameters.Field("connect.decimal.precision").Text())
+	scale, _ := strconv.Atoi(parameters.Field("scale").Text())
+	return derive.Decimal(precision, scale)
 }
 
 func (w *walk) properties(p place) (columns []sdk.Column) {

@@ -81,6 +81,14 @@ func TestFramedJSON(t *testing.T) {
 	w.expect(w.values(header(77)+`{"id":1,"day":"1969-07-20"}`, `{"id":2}`), `1 "1969-07-20" null null`, "2 null null null")
 }
 
+func TestJSONSchemaKeepsTheDigitsOfAConnectDecimal(t *testing.T) {
+	w := &world{T: t}
+	w.register("t-value", "JSON", `{"properties":{"d":{"type":"number","title":"org.apache.kafka.connect.data.Decimal","connect.parameters":{"scale":"2"}}}}`)
+	w.must(w.load(spec.Contract{Schema: registered, DropOther: true}))
+	w.expect(w.columns(), "d decimal(38,2)?")
+	w.expect(w.values(`{"d":12345678901234567.89}`), "12345678901234567.89")
+}
+
 func TestInferFindsTheEnvelopeAndTheKey(t *testing.T) {
 	w := &world{T: t}
 	server := httptest.NewServer(&w.fake)
