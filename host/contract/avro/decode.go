@@ -36,6 +36,8 @@ type decoder struct {
 	input
 	tree      *value.Tree
 	itemsLeft int64
+	// tagged says that the next record gets a typeField.
+	tagged bool
 }
 
 func (d *decoder) value(s *Schema, depth int) {
@@ -43,9 +45,7 @@ func (d *decoder) value(s *Schema, depth int) {
 	case s.kind < kindRecord:
 		d.scalar(s)
 	case s.kind == kindUnion:
-		if i, ok := d.index("branch", len(s.branches)); ok {
-			d.value(s.branches[i], depth)
-		}
+		d.branch(s, depth)
 	case depth >= value.MaxDepth:
 		d.fail(value.ErrTooDeep)
 	case s.kind == kindRecord:
@@ -63,8 +63,24 @@ func (d *decoder) value(s *Schema, depth int) {
 	}
 }
 
+// typeField tells the records of a union apart, which can have the same fields.
+const typeField = "_twg_type"
+
+// branch leaves the outermost record as it is: contracts are chosen by its name.
+func (d *decoder) branch(union *Schema, depth int) {
+	if i, ok := d.index("branch", len(union.branches)); ok {
+		d.tagged = depth > 0 && union.severalRecords && union.branches[i].kind == kindRecord
+		d.value(union.branches[i], depth)
+	}
+}
+
 func (d *decoder) record(s *Schema, depth int) {
 	at := d.tree.BeginObject()
+	if d.tagged {
+		d.tagged = false
+		d.tree.Name(typeField)
+		d.tree.String(s.name)
+	}
 	for i := range s.fields {
 		if d.field(&s.fields[i], depth); d.err != nil {
 			d.err = inField(s.fields[i].name, d.err)

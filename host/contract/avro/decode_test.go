@@ -43,6 +43,8 @@ var values = []struct{ schema, bytes, column, json string }{
 	{`{"type":"enum","name":"E","symbols":["A","B"]}`, "\x02", "string", `"B"`},
 	{`{"type":"array","items":"int"}`, "\x03\x04\x02\x04\x02\x06\x00", "list(int32)", `[1,2,3]`},
 	{`{"type":"map","values":"boolean"}`, "\x02\x02k\x01\x00", "json", `{"k":true}`},
+	{record(`{"name":"u","type":["null","R",{"type":"record","name":"S","fields":[]}]}`), "\x02\x04", "struct(u json)", `{"u":{"_twg_type":"n.R","u":{"_twg_type":"n.S"}}}`},
+	{`[` + record("") + `,{"type":"record","name":"S","fields":[]}]`, "\x02", "json", `{}`},
 	{chain, "\x02\x00", "struct(next json)", `{"next":{"next":null}}`},
 	{logical("int", "date"), "\x01", "date", `"1969-12-31"`},
 	{logical("int", "time-millis"), "\x02", "time", `"00:00:00.001"`},

@@ -63,6 +63,7 @@ func (p parser) union(branches []any, namespace string) (*Schema, error) {
 		}
 		s.branches = append(s.branches, b)
 	}
+	s.severalRecords = len(s.Records()) > 1
 	return s, nil
 }
 

@@ -43,6 +43,8 @@ type Schema struct {
 	fields   []field
 	items    *Schema
 	branches []*Schema
+	// severalRecords are among its branches.
+	severalRecords bool
 
 	// logical has no kind if the type means no more than its encoding.
 	logical sdk.Type
