@@ -10,6 +10,7 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"math"
 
 	"github.com/parquet-go/parquet-go"
 	"github.com/parquet-go/parquet-go/encoding/thrift"
@@ -41,6 +42,19 @@ func NewWriter(to io.Writer, schema *parquet.Schema, codec *Codec, pageBytes int
 	return w
 }
 
+// A chunk's metadata stays in memory until the file is finished. A wide table is not
+// crowded by a few row groups.
+const crowdedChunks, crowdedGroups = 8192, 16
+
+// GroupRows is the number of rows at which the next row group ends: as many as are
+// wanted, or any number once the file is crowded.
+func (w *Writer) GroupRows(wanted int) int {
+	if len(w.indexes) >= crowdedChunks && len(w.groups) >= crowdedGroups {
+		return math.MaxInt
+	}
+	return wanted
+}
+
 // EndRowGroup waits for the pages of the rows that were added, and writes them out.
 func (w *Writer) EndRowGroup() error {
 	rows := w.Columns[0].rows
@@ -48,7 +62,7 @@ func (w *Writer) EndRowGroup() error {
 		return nil
 	}
 	if len(w.groups) == parquet.MaxRowGroups {
-		return fmt.Errorf("a file can have at most %d row groups: raise row_group_rows", parquet.MaxRowGroups)
+		return fmt.Errorf("a file can have at most %d row groups: lower max_file_bytes", parquet.MaxRowGroups)
 	}
 	chunks := make([]chunk, len(w.Columns))
 	for i, c := range w.Columns {

@@ -25,7 +25,7 @@ func (w *Writer) Copy(ctx context.Context, r io.ReaderAt, size int64) error {
 }
 
 func (w *Writer) makeRoom(rows, size int64) (err error) {
-	if w.groupRows+int(rows) > w.opt.RowGroupRows || w.groupBytes+size > RowGroupBytes {
+	if w.groupRows+int(rows) > w.file.GroupRows(w.opt.RowGroupRows) || w.groupBytes+size > RowGroupBytes {
 		err = w.EndRowGroup()
 	}
 	w.rows, w.bytes = w.rows+rows, w.bytes+size

@@ -71,7 +71,7 @@ func (w *Writer) fillGroup(v frame.View, from, to int) (end int, full bool) {
 		size := rowOverhead + w.addContent(v, end)
 		w.rows, w.bytes = w.rows+1, w.bytes+size
 		w.groupRows, w.groupBytes = w.groupRows+1, w.groupBytes+size
-		full = w.groupRows >= w.opt.RowGroupRows || w.groupBytes >= RowGroupBytes
+		full = w.groupRows >= w.file.GroupRows(w.opt.RowGroupRows) || w.groupBytes >= RowGroupBytes
 	}
 	return end, full
 }

@@ -47,7 +47,7 @@ func (w *Writer) match(from *parquet.Schema) (map[int]int, error) {
 }
 
 func (w *Writer) makeRoom(rows int, size int64) (err error) {
-	if w.groupRows+rows > w.opt.RowGroupRows || w.groupBytes+size > rawfile.RowGroupBytes {
+	if w.groupRows+rows > w.file.GroupRows(w.opt.RowGroupRows) || w.groupBytes+size > rawfile.RowGroupBytes {
 		err = w.EndRowGroup()
 	}
 	w.groupRows, w.groupBytes = w.groupRows+rows, w.groupBytes+size

@@ -57,7 +57,7 @@ func (w *Writer) Bytes() int64 { return w.bytes }
 func (w *Writer) Append(b *sdk.Batch, rows *table.Rows, from, to int) error {
 	adders := w.bind(rows)
 	for from < to {
-		end := min(to, from+min(chunkRows, w.opt.RowGroupRows-w.groupRows))
+		end := min(to, from+min(chunkRows, w.file.GroupRows(w.opt.RowGroupRows)-w.groupRows))
 		for _, add := range adders {
 			add(from, end)
 		}
@@ -100,7 +100,7 @@ func (w *Writer) grew(rows int) error {
 		size += l.Size()
 	}
 	w.bytes, w.groupBytes = size, w.groupBytes+size-w.bytes
-	if w.groupRows += rows; w.groupRows >= w.opt.RowGroupRows {
+	if w.groupRows += rows; w.groupRows >= w.file.GroupRows(w.opt.RowGroupRows) {
 		return w.EndRowGroup()
 	}
 	return nil
