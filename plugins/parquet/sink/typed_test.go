@@ -154,3 +154,14 @@ func TestTypedSettings(t *testing.T) {
 		}
 	}
 }
+
+func TestNamesThatDifferOnlyInCaseAreRefusedBeforeTheStart(t *testing.T) {
+	pair := []sdk.Column{column("n", sdk.TypeInt64), column("N", sdk.TypeInt64)}
+	nested := sdk.Column{Name: "l", Type: sdk.Type{Kind: sdk.TypeList, Elem: &sdk.Type{Kind: sdk.TypeStruct, Fields: pair}}}
+	for want, c := range map[string]sdk.Contract{`"n" from "N"`: withColumns(pair...), `"l.n" from "l.N"`: withColumns(nested)} {
+		_, diags := New().Configure(sdk.NewSettings([]byte(`{"dir":"x"` + appending + "}")).WithContracts([]sdk.Contract{c}))
+		if !diags.HasErrors() || !strings.Contains(diags[0].Detail, want) {
+			t.Errorf("got %v, want an error with %s", diags, want)
+		}
+	}
+}
