@@ -200,3 +200,8 @@ func TestCSVWithAnotherDelimiter(t *testing.T) {
 		columns=a;b @ 1;2 -> !set delimiter = ";"
 		columns=Report @ 1,2 -> !skip_lines`)
 }
+
+func TestListIsGivenUpAtTheSizeOfARow(t *testing.T) {
+	s := plain("l list(struct(a decimal(9,2), b decimal(9,2), c decimal(9,2), d decimal(9,2)))")
+	expect(t, setOf(s), Append, `{"l":[`+strings.Repeat("null,", 700_000)+`null]} -> !oversize(l) the list takes more than 64 MiB`)
+}

@@ -7,8 +7,8 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// maxBytes bounds a column of lists: a record's "{}" can stand for a wide struct.
-const maxBytes = 256 << 20
+// maxBytes bounds a column of lists: a record's "{}" can stand for a wide struct. No row may be larger.
+const maxBytes = 64 << 20
 
 // ErrTooLarge is a value that would make its column too large.
 var ErrTooLarge = fmt.Errorf("the list takes more than %d MiB", maxBytes>>20)
