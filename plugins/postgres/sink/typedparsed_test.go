@@ -3,6 +3,7 @@
 package sink
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/twg-io/twg/sdk"
@@ -11,7 +12,8 @@ import (
 func TestTypedTextThatTheServerCannotParse(t *testing.T) {
 	r := newTypedRig(t, "", "create extension ltree", "create extension hstore")
 	for typ, c := range map[string]struct{ good, bad string }{
-		"inet": {"::1", "x"}, "ltree": {"a.b", "a..b"}, "hstore": {"a=>1", "a=>"}, "tsvector": {"a", "'"}, "jsonpath": {"$.a", "$."},
+		"inet": {"::1", "x"}, "ltree": {"a.b", "a..b"}, "hstore": {"a=>1", "a=>"}, "tsvector": {"a", "'"},
+		"lquery": {"a", strings.Repeat("a", 1100)}, "jsonpath": {"$.a", `$ ? (@ like_regex "a" flag "x")`},
 	} {
 		for _, r.mode = range []string{"append", "upsert"} {
 			r.sub(typ+" "+r.mode, func(r *typedRig) {
@@ -36,4 +38,13 @@ func TestTypedSyntaxErrorOfATriggerIsNoValuesFault(t *testing.T) {
 	b.Typed.Whole = true
 	h.wantOutcome(b, sdk.Retryable, "42601")
 	r.want(kept, "")
+}
+
+func TestTypedTypeThatHasMovedIsNoValuesFault(t *testing.T) {
+	r := newTypedRig(t, "append", "create schema here", "create extension ltree schema here", "create table orders (note here.ltree)")
+	h := r.start()
+	r.query("alter schema here rename to there")
+	h.write(0, put(1, 1, "a"))
+	r.want(kept, "")
+	r.want("select note from $T", "a")
 }

@@ -13,10 +13,8 @@ const (
 	invalidText           = "22P02"
 	foreignKeyViolation   = "23503"
 	insufficientPrivilege = "42501"
-	syntaxError           = "42601"
 	lockNotAvailable      = "55P03"
 	queryCanceled         = "57014"
-	internalError         = "XX000"
 )
 
 var (

@@ -11,9 +11,9 @@ import (
 	"github.com/twg-io/twg/plugins/postgres/verdict"
 )
 
-// Types such as ltree and hstore reject a text with a syntax error or an internal one.
-// A broken trigger or server has the same codes, so a row's values are tried alone
-// before it is blamed.
+// Types such as ltree and hstore reject a text with a syntax error, an internal one
+// and the like. A broken trigger or server has the same codes, so a row's values are
+// tried alone before it is blamed.
 
 var errUnparsed = errors.New("the server may be unable to parse a value")
 
@@ -22,8 +22,7 @@ func (t *target) parses() bool {
 }
 
 func mayBeUnparsed(err error, targets ...*target) bool {
-	code := verdict.Code(err)
-	return (code == syntaxError || code == internalError) && slices.ContainsFunc(targets, (*target).parses)
+	return verdict.Of(err) == verdict.Denied && slices.ContainsFunc(targets, (*target).parses)
 }
 
 // suspect has rows written carefully if one of their values may have caused err.
@@ -43,17 +42,21 @@ func (s *sieve) blame(ctx context.Context, r row, cause error) error {
 	if err != nil {
 		return err
 	}
-	b := &pgconn.Batch{}
-	b.ExecParams(undoSQL, nil, nil, nil, nil)
-	b.ExecParams(r.target.parseSQL(), splitFields(nil, fields), nil, binaryFormat, nil)
-	if err := s.w.conn.PgConn().ExecBatch(ctx, b).Close(); verdict.Code(err) == verdict.Code(cause) {
-		return fmt.Errorf("%w: %w", errUnparsed, cause)
+	values := splitFields(nil, fields)
+	if err := s.parse(ctx, r.target, make([][]byte, len(values))); err != nil { // the type itself is in trouble
+		return err
+	}
+	if err := s.parse(ctx, r.target, values); verdict.Of(err) == verdict.Denied {
+		return fmt.Errorf("%w: %w", errUnparsed, err)
 	} else if err != nil {
 		return err
 	}
 	return cause
 }
 
-func (t *target) parseSQL() string {
-	return fmt.Sprintf("select %s from %s s", fieldsOf("s", t.fields), t.parametersSQL())
+func (s *sieve) parse(ctx context.Context, t *target, values [][]byte) error {
+	b := &pgconn.Batch{}
+	b.ExecParams(undoSQL, nil, nil, nil, nil)
+	b.ExecParams(fmt.Sprintf("select %s from %s s", fieldsOf("s", t.fields), t.parametersSQL()), values, nil, binaryFormat, nil)
+	return s.w.conn.PgConn().ExecBatch(ctx, b).Close()
 }
