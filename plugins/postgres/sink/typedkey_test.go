@@ -47,3 +47,12 @@ func TestTypedDeleteUsesAnIndexWithItsOwnCollation(t *testing.T) {
 	h.write(1, del(nil, nil, "a"))
 	r.want("select n from scans", "0")
 }
+
+func TestTypedKeyWithACollationThatTheRoleMayNotName(t *testing.T) {
+	r := newTypedRig(t, "upsert", "create schema private", `create collation private.c from "POSIX"`, "create schema _twg")
+	as, role := r.newRole()
+	r.query("grant all on schema public, _twg to " + role + "; create table $T (note text); create unique index on $T (note collate private.c); alter table $T owner to " + role)
+	r.contracts[0].PrimaryKey, r.dsn = []string{"note"}, as.dsn
+	r.start().write(0, put(1, 1, "a"), put(2, 2, "b"), del(nil, nil, "a"))
+	r.want(amounts, "2|2")
+}

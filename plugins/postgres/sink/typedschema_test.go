@@ -206,3 +206,11 @@ func TestTypedAdviceKeepsTheBytesOfText(t *testing.T) {
 	r.start()
 	r.want("select convert_from(note, 'UTF8') from $T", `dir\101`)
 }
+
+func TestTypedAdviceTurnsAnArrayIntoJSON(t *testing.T) {
+	r := newTypedRig(t, "append", `create table orders (note text[]); insert into orders values ('{a,b}')`)
+	r.contracts[0].Columns[2].Type = listOf(kind("bytes"))
+	r.query(r.refusesToStart("is no type for list"))
+	r.start()
+	r.want("select note from $T", `["a", "b"]`)
+}

@@ -38,12 +38,14 @@ func (r *relation) hasKey(ctx context.Context, conn *pgx.Conn, names []string) (
 }
 
 // keyCollationsSQL lists where the key's index departs from its columns. Of several
-// indexes, the one that takes most for equal decides.
+// indexes, the one that takes most for equal decides. A collation that the role may not name
+// is left out if that only costs time.
 const keyCollationsSQL = `with key as (select indkey::int2[], indcollation::oid[] ` + keyIndexesSQL + `
 		order by (select count(*) from pg_collation where oid = any(indcollation) and not collisdeterministic) desc, indexrelid limit 1)
 	select attname::text, format(' collate %s.%I', collnamespace::regnamespace, collname), not collisdeterministic
 	from key, unnest(indkey, indcollation) k (attnum, id) join pg_attribute using (attnum) join pg_collation c on c.oid = id
-	where attrelid = $1 and attcollation <> id`
+	where attrelid = $1 and attcollation <> id and (has_schema_privilege(collnamespace, 'usage')
+		or exists (select from pg_collation where oid in (id, attcollation) and not collisdeterministic))`
 
 // collateKey has keys compared as their index does. Otherwise a delete could not use
 // it, and might find other rows than an upsert.

@@ -151,8 +151,11 @@ func (t *target) written() []field { return slices.Concat(t.fields, t.origins) }
 
 func (t *target) wrongType(c *column, values, want string) string {
 	converted := quote(c.name) + "::text::" + want
-	if want == "bytea" { // a cast would take backslashes for escapes
+	switch want {
+	case "bytea": // a cast would take backslashes for escapes
 		converted = "convert_to(" + quote(c.name) + "::text, 'UTF8')"
+	case "jsonb":
+		converted = "to_jsonb(" + quote(c.name) + ")"
 	}
 	return t.advise(c, fmt.Sprintf("is %s, which is no type for %s", c.declared, values), "type "+want+" using "+converted)
 }
