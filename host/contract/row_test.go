@@ -50,7 +50,7 @@ func TestOtherKeepsWhatHasNoColumn(t *testing.T) {
 }
 
 func TestComputedColumns(t *testing.T) {
-	const record = `{"type":"Ab","n":3,"price":0.1,"timestamp":"1969-07-20T20:17:00Z","s":{"x":1},"j":{"b":1,"a":[2]},"l":[1,2],"big":[1234567890123456.78,12345678901234567890123,1e-400,1.5e3,9007199254740993.0]}`
+	const record = `{"type":"Ab","n":3,"price":0.1,"timestamp":"1969-07-20T20:17:00Z","s":{"x":1},"j":{"b":1,"a":[2]},"l":[1,2],"big":[1234567890123456.78,12345678901234567890123,1e-400,1.5e3,9007199254740993.0,9007199254740993]}`
 	for column, want := range map[string]string{
 		"string; expr type.lowerAscii()":                                 `"ab"`,
 		"decimal(9,2); expr n * price":                                   "0.30",
@@ -74,6 +74,7 @@ func TestComputedColumns(t *testing.T) {
 		"bool; expr double('NaN') < big[1] || double('NaN') >= j.b":      "false",
 		"bool; expr double('Inf') > big[1] && double('-Inf') < big[1]":   "true",
 		"bool; expr 9007199254740993 == big[4] && 1 <= j.b && j.b < 1.5": "true",
+		"bool; expr big[5] == big[4] && big[4] in [9007199254740993]":    "true",
 		"bool; expr 1 < j.a":                                             "no such overload",
 		"int32; expr 2.0 * big[3]":                                       "3000",
 		"date; expr date(timestamp)":                                     `"1969-07-20"`,

@@ -56,15 +56,11 @@ func askTheDecimal(tree *ast.AST, e ast.Expr) {
 	}
 }
 
-// allowForDecimal compares with a right operand of unknown type, which is a decimal
-// if it is a long number.
+// allowForDecimal orders with a right operand of unknown type, which is a decimal
+// if it is a long number. No integer or double equals such a one.
 func allowForDecimal(tree *ast.AST, e ast.Expr) {
-	name, args := e.AsCall().FunctionName(), e.AsCall().Args()
-	if name == operators.Equals || name == operators.NotEquals {
-		if tree.GetType(args[0].ID()).IsExactType(types.IntType) {
-			slices.Reverse(args)
-		}
-	} else if _, compares := accepts[name]; compares {
+	name := e.AsCall().FunctionName()
+	if _, compares := accepts[name]; compares && name != operators.Equals {
 		tree.SetReference(e.ID(), ast.NewFunctionReference(anyOperands+name))
 	}
 }
