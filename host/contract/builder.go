@@ -74,8 +74,8 @@ func newBuilder(c *Contract, mode Mode, r *reader) *builder {
 
 func (b *builder) addCell(f *field) {
 	reading := f.reading
-	if b.debezium() && f.inTable() {
-		reading.Dialect = &b.dialect
+	if b.debezium() && f.origin <= fromEnvelope {
+		reading.Dialect, reading.Instants = &b.dialect, !f.inTable()
 	}
 	c := cell{field: f, buffer: column.New(f.Type, reading)}
 	if f.origin == fromValue {

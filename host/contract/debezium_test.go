@@ -124,3 +124,8 @@ func TestDebeziumOwnTimesAreInstants(t *testing.T) {
 		expect(t, setOf(changes("id int32", "v "+column+"; zone Asia/Tokyo")), Append, event+want)
 	}
 }
+
+func TestDebeziumSequenceIsJSONInText(t *testing.T) {
+	expect(t, setOf(changes("id int32", "v list(int64); from envelope:/source/sequence")), Append,
+		`{"op":"c","after":{"id":1},"source":{"sequence":"[\"7\",\"8\"]"}} -> 1 [7,8]`)
+}

@@ -20,6 +20,8 @@ type Reading struct {
 	Zone *time.Location
 	// Dialect may be nil, and its owner may change it between records.
 	Dialect *Dialect
+	// Instants says that numbers count in UTC, whatever the dialect.
+	Instants bool
 }
 
 // Dialect holds the conventions of Debezium's records where no schema names them:

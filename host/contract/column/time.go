@@ -67,7 +67,7 @@ func (b *Buffer) counted(v value.Value) (moment, error) {
 	sec, nanos := bits.Div64(uint64(abs.HighBits()), abs.LowBits(), 1e9)
 	t := time.Unix(int64(n.Sign())*int64(sec), int64(n.Sign())*int64(nanos))
 	// Debezium counts the clock time of a column without a zone as if it were UTC.
-	local := b.typ.Local && b.reading.Zone == nil || b.reading.debezium() && b.reading.Zone != nil
+	local := b.typ.Local && b.reading.Zone == nil || b.reading.debezium() && b.reading.Zone != nil && !b.reading.Instants
 	return moment{sec: t.Unix(), nanos: int64(t.Nanosecond()), local: local}, nil
 }
 
