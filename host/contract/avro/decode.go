@@ -76,7 +76,7 @@ func (d *decoder) branch(union *Schema, depth int) {
 
 func (d *decoder) record(s *Schema, depth int) {
 	at := d.tree.BeginObject()
-	if d.tagged {
+	if d.tagged || s.tagged && depth > 1 {
 		d.tagged = false
 		d.tree.Name(typeField)
 		d.tree.String(s.name)

@@ -14,15 +14,16 @@ func (s *Schema) As(reader *Schema) *Schema { return resolver{}.resolve(s, reade
 type resolver map[[2]*Schema]*Schema
 
 func (r resolver) resolve(writer, reader *Schema) *Schema {
+	pair := [2]*Schema{writer, reader}
 	if writer.kind != kindUnion {
 		reader = reader.counterpart(writer)
 	}
 	if reader == nil || len(r) > maxPairs {
 		return writer
 	}
-	pair := [2]*Schema{writer, reader}
 	if r[pair] == nil {
 		r[pair] = new(*writer)
+		r[pair].tagged = pair[1].severalRecords
 		r.adapt(r[pair], reader)
 	}
 	return r[pair]
@@ -51,6 +52,7 @@ func (r resolver) adapt(s, reader *Schema) {
 // its milliseconds do not become the reader's microseconds.
 func (s *Schema) promote(reader *Schema) {
 	if !s.meansMore() && s.size == reader.size {
+		s.retyped = s.kind != reader.kind
 		s.kind, s.logical, s.connect, s.scale = reader.kind, reader.logical, reader.connect, reader.scale
 	}
 }

@@ -10,6 +10,10 @@ import (
 )
 
 func (d *decoder) scalar(s *Schema) {
+	if s.retyped {
+		d.tree.Retyped(d.bytes(), s.kind == kindString)
+		return
+	}
 	switch s.kind {
 	case kindNull:
 		d.tree.Null()

@@ -45,6 +45,9 @@ type Schema struct {
 	branches []*Schema
 	// severalRecords are among its branches.
 	severalRecords bool
+	// tagged is a record that the reader has in a union of several, and retyped a
+	// string that was written as bytes, or the reverse.
+	tagged, retyped bool
 
 	// logical has no kind if the type means no more than its encoding.
 	logical sdk.Type

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/twg-io/twg/host/contract/value"
 	"github.com/twg-io/twg/sdk"
@@ -61,10 +62,10 @@ func spells(v value.Value, words ...string) bool {
 }
 
 func (b *Buffer) addString(v value.Value) error {
-	switch v.Kind() {
-	case value.String:
+	switch k := v.Kind(); {
+	case k == value.String, v.Retyped() && utf8.ValidString(v.Text()):
 		b.data = append(b.data, v.Text()...)
-	case value.UUID, value.Date, value.Time, value.Timestamp:
+	case k == value.UUID, k == value.Date, k == value.Time, k == value.Timestamp:
 		b.data = append(b.data, v.Spelling()...)
 	default:
 		return b.misfit(v)
@@ -74,10 +75,10 @@ func (b *Buffer) addString(v value.Value) error {
 }
 
 func (b *Buffer) addBytes(v value.Value) (err error) {
-	switch v.Kind() {
-	case value.Bytes, value.UUID:
+	switch k := v.Kind(); {
+	case k == value.Bytes, k == value.UUID, v.Retyped():
 		b.data = append(b.data, v.Text()...)
-	case value.String:
+	case k == value.String:
 		if b.data, err = appendBase64(b.data, word(v)); err != nil {
 			return fmt.Errorf("expected bytes in base64, got %s", v.Brief())
 		}

@@ -143,7 +143,10 @@ func (w *walk) columnType(c choice) sdk.Type {
 
 func connectDecimal(parameters value.Value) sdk.Type {
 	precision, _ := strconv.Atoi(parameters.Field("connect.decimal.precision").Text())
-	scale, _ := strconv.Atoi(parameters.Field("scale").Text())
+	scale, err := strconv.Atoi(parameters.Field("scale").Text())
+	if err != nil {
+		return derive.AnyDecimal
+	}
 	return derive.Decimal(precision, scale)
 }
 

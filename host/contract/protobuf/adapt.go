@@ -27,15 +27,15 @@ type adapter struct {
 	done map[[2]*Message]*Message
 }
 
-// message reads m as the reader's type of that name, or else as the type in its place.
+// message reads m as the reader's type in its place, or else as that of its name.
 func (a adapter) message(m, inPlace *Message) *Message {
-	if m == nil || m.known != nil {
+	if m == nil || m.known != nil && !(m.wraps() && inPlace.wraps()) {
 		return m
 	}
 	if len(a.done) > maxPairs {
 		inPlace = nil
 	}
-	pair := [2]*Message{m, cmp.Or(a.reader.messages[m.desc.FullName()], inPlace)}
+	pair := [2]*Message{m, cmp.Or(inPlace, a.reader.messages[m.desc.FullName()])}
 	if a.done[pair] == nil {
 		a.done[pair] = new(*m)
 		a.adapt(a.done[pair], pair[1])
@@ -46,7 +46,7 @@ func (a adapter) message(m, inPlace *Message) *Message {
 func (a adapter) adapt(m, reader *Message) {
 	m.fields = slices.Clone(m.fields)
 	inPlace := make([]*Message, len(m.fields))
-	if reader != nil && reader.known == nil {
+	if reader != nil && (reader.known == nil || m.wraps()) {
 		for _, wanted := range reader.fields {
 			if i := m.counterpart(wanted); i >= 0 {
 				inPlace[i] = wanted.message
@@ -61,9 +61,12 @@ func (a adapter) adapt(m, reader *Message) {
 	}
 }
 
+// wraps reports that m stands for its only field.
+func (m *Message) wraps() bool { return m != nil && m.known != nil && m.known.column.Kind == "" }
+
 func (f *field) readAs(wanted field) {
 	if f.name = wanted.name; isText(f.kind) && isText(wanted.kind) {
-		f.kind = wanted.kind
+		f.kind, f.retyped = wanted.kind, f.kind != wanted.kind
 	}
 }
 

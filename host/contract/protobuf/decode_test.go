@@ -143,9 +143,13 @@ func TestEvolution(t *testing.T) {
 		{"bytes become text", `bytes a = 1;`, `string b = 1;`, `a:"abcd"`, `{"b":"abcd"}`},
 		{"type renamed", `message S { int32 p = 1; S s = 2; } S s = 1;`, `message T { int32 q = 1; T s = 2; int32 n = 3; } T s = 1;`, `s{s{p:5}}`, `{"s":{"q":0,"s":{"q":5,"n":0},"n":0}}`},
 		{"type divided", `message S { int32 p = 1; } S s = 1; S t = 2;`, `message T { int32 q = 1; } message U { int32 r = 1; } T s = 1; U t = 2;`, `s{p:1} t{p:2}`, `{"s":{"q":1},"t":{"r":2}}`},
+		{"type replaced", `message S { int32 p = 1; } S s = 1;`, `message S { int32 p = 1; } message T { int32 q = 1; } T s = 1;`, `s{p:1}`, `{"s":{"q":1}}`},
+		{"wrapped text becomes bytes", `google.protobuf.StringValue a = 1;`, `google.protobuf.BytesValue a = 1;`, `a{value:"a"}`, `{"a":"YQ=="}`},
+		{"a map becomes a list", `map<string, int32> a = 1;`, `message E { bytes key = 1; int32 value = 2; } repeated E a = 1;`, `a{key:"k" value:1}`, `{"a":{"k":1}}`},
 		{"numbered anew", `int32 b = 1;`, `optional int32 a = 1; int32 b = 2;`, `b:2`, `{"b":2}`},
 	} {
-		writer, reader := compile(t, proto3+"message M {"+c.writer+"}"), compile(t, proto3+"message M {"+c.reader+"}")
+		head := importing("google/protobuf/wrappers") + "message M {"
+		writer, reader := compile(t, head+c.writer+"}"), compile(t, head+c.reader+"}")
 		if got, err := decode(writer.As(reader).messages["M"], encode(t, writer.messages["M"], c.text)); got != c.want {
 			t.Errorf("%s: %s, %v", c.name, got, err)
 		}

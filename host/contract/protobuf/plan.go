@@ -27,6 +27,8 @@ type field struct {
 	// nullable says that the field has no value when it is absent; else it has preset.
 	nullable bool
 	preset   cell
+	// retyped is a string that was written as bytes, or the reverse.
+	retyped bool
 }
 
 type planner struct{ file *File }

@@ -23,6 +23,10 @@ func (d *Decoder) scalar(f *field, c cell) error {
 	if d.tree.Full() {
 		return value.ErrTooLarge
 	}
+	if f.retyped {
+		d.tree.Retyped(c.b, f.kind == protoreflect.StringKind)
+		return nil
+	}
 	switch f.kind {
 	case protoreflect.BoolKind:
 		d.tree.Bool(c.n != 0)
@@ -71,7 +75,7 @@ func (d *Decoder) enum(desc protoreflect.EnumDescriptor, n int64) error {
 
 func keyText(kind protoreflect.Kind, c cell) string {
 	switch kind {
-	case protoreflect.StringKind:
+	case protoreflect.StringKind, protoreflect.BytesKind:
 		return string(c.b)
 	case protoreflect.BoolKind:
 		return strconv.FormatBool(c.n != 0)

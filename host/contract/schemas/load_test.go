@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/twg-io/twg/host/contract/spec"
+	"github.com/twg-io/twg/sdk"
 )
 
 const twoMessages = `syntax = "proto3"; package p; message Key { int64 id = 1; } message Row { string s = 1; int64 id = 2; }`
@@ -83,10 +84,30 @@ func TestFramedJSON(t *testing.T) {
 
 func TestJSONSchemaKeepsTheDigitsOfAConnectDecimal(t *testing.T) {
 	w := &world{T: t}
-	w.register("t-value", "JSON", `{"properties":{"d":{"type":"number","title":"org.apache.kafka.connect.data.Decimal","connect.parameters":{"scale":"2"}}}}`)
+	w.register("t-value", "JSON", `{"properties":{"d":{"type":"number","title":"org.apache.kafka.connect.data.Decimal","connect.parameters":{"scale":"2"}},
+		"unscaled":{"type":"number","title":"org.apache.kafka.connect.data.Decimal"}}}`)
 	w.must(w.load(spec.Contract{Schema: registered, DropOther: true}))
-	w.expect(w.columns(), "d decimal(38,2)?")
-	w.expect(w.values(`{"d":12345678901234567.89}`), "12345678901234567.89")
+	w.expect(w.columns(), "d decimal(38,2)?", "unscaled decimal(38,18)?")
+	w.expect(w.values(`{"d":12345678901234567.89}`), "12345678901234567.89 null")
+}
+
+func TestTextAndBytesOfOtherVersionsArriveAsTheyAre(t *testing.T) {
+	for format, schema := range map[spec.Format]struct{ kind, text, record string }{
+		spec.Avro:     {"", record("R", `{"name":"v","type":"%s"}`), "\x08abcd"},
+		spec.Protobuf: {"PROTOBUF", `syntax = "proto3"; message R { %s v = 1; }`, "\x00\x0a\x04abcd"},
+	} {
+		for _, versions := range [][2]string{{"string", "bytes"}, {"bytes", "string"}} {
+			for kind, want := range map[sdk.TypeKind]string{sdk.TypeString: `"abcd"`, sdk.TypeBytes: `"YWJjZA=="`} {
+				w := &world{T: t}
+				old := w.register("t-value", schema.kind, fmt.Sprintf(schema.text, versions[0]))
+				w.register("t-value", schema.kind, fmt.Sprintf(schema.text, versions[1]))
+				c := spec.Contract{Format: format, Schema: registered, DropOther: true, Columns: []spec.Column{{Column: sdk.Column{Name: "v", Type: sdk.Type{Kind: kind}}}}}
+				c.Schema.Subject = "t-value"
+				w.must(w.load(c))
+				w.expect(w.values(old+schema.record), want)
+			}
+		}
+	}
 }
 
 func TestInferFindsTheEnvelopeAndTheKey(t *testing.T) {

@@ -89,6 +89,15 @@ func (t *Tree) Uint(n uint64) {
 	}
 }
 
+// Retyped adds what one version of a schema calls a string and another bytes. Either
+// kind of column takes it as it is.
+func (t *Tree) Retyped(b []byte, asText bool) {
+	t.add(node{kind: Bytes, text: view(b), n: 1})
+	if asText && utf8.Valid(b) {
+		t.nodes[t.last].kind = String
+	}
+}
+
 // UUID adds 16 bytes as a UUID, and any other number of them as bytes.
 func (t *Tree) UUID(b []byte) {
 	t.Bytes(b)

@@ -39,8 +39,8 @@ type node struct {
 	// text is the content of a string, bytes or UUID, and the JSON of anything else
 	// that came as JSON.
 	text string
-	// n is a bool, a number's digits, a float's bits, days, seconds, or the count of
-	// nodes in a list or object, itself included.
+	// n is a bool, a number's digits, a float's bits, days, seconds, 1 if text is retyped, or
+	// the count of nodes in a list or object, itself included.
 	n int64
 	// aux is a number's scale, a float's size, nanoseconds, or what names a shape.
 	aux  int32
@@ -113,6 +113,9 @@ func (v Value) Local() bool { return v[0].local }
 // Untyped reports that v comes from where everything is text, such as a field of CSV
 // or a header, so that it may spell a bool or JSON.
 func (v Value) Untyped() bool { return len(v) > 0 && v[0].untyped }
+
+// Retyped reports that a String or Bytes was written as the other.
+func (v Value) Retyped() bool { return (v.Kind() == String || v.Kind() == Bytes) && v[0].n != 0 }
 
 // Place stands for where a list or object lies and for all names and nesting in it. The
 // zero Place says nothing.
