@@ -39,7 +39,7 @@ func (e *events) WaitCredit(ctx context.Context) (int64, error) {
 func (e *events) Batch(_ context.Context, b *sdk.Batch) error {
 	if e.src.life.Err() != nil {
 		b.Release()
-		return errSourceClosed
+		return nil // an error would end the session, and the source could not close in order
 	}
 	e.src.credit.add(-b.Bytes())
 	it, err := e.prepareItem(b)

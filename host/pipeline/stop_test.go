@@ -105,3 +105,37 @@ func TestAPluginThatHangsDoesNotHoldUpAStop(t *testing.T) {
 		})
 	}
 }
+
+// lateSource has a batch on its way when it is closed.
+type lateSource struct {
+	*fakeSource
+	answer chan error
+}
+
+type lateReader struct {
+	*fakeReader
+	answer chan error
+}
+
+func (s lateSource) Open(ctx context.Context, ev sdk.Events) (sdk.Reader, error) {
+	r, err := s.fakeSource.Open(ctx, ev)
+	return lateReader{r.(*fakeReader), s.answer}, err
+}
+
+func (r lateReader) Close(ctx context.Context) error {
+	r.answer <- r.ev.Batch(ctx, &sdk.Batch{Frame: makeFrame(part(0), 30, 31, 10), Spans: []sdk.Span{{Stream: part(0), From: 30, Next: 31, Run: 1}}})
+	return r.fakeReader.Close(ctx)
+}
+
+// A failed session has its plugin killed, which then cannot leave its group.
+func TestABatchThatCrossesAStopDoesNotFailTheSource(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		topic := newTopic(1, 30)
+		cfg := config(topic, &fakeSink{store: newStore()})
+		source := lateSource{cfg.Source.(*fakeSource), make(chan error, 1)}
+		cfg.Source = source
+		if err := errors.Join(New(cfg).Run(t.Context()), <-source.answer); err != nil || topic.committedAt(part(0)) != 30 {
+			t.Errorf("committed %d: %v", topic.committedAt(part(0)), err)
+		}
+	})
+}
