@@ -221,3 +221,22 @@ func TestTypedNotesOfAlternatingRowsAndTombstonesDoNotPileUp(t *testing.T) {
 	}
 	r.want("select position from $T_deleted order by 1", "119 120")
 }
+
+func TestTypedRetryYieldsToItsStreamBegunAnew(t *testing.T) {
+	r := newTypedRig(t, "upsert")
+	for _, c := range []struct{ refusedIn, writtenIn, want string }{
+		{"i", "i~1", "1|2"}, {"i~9", "i~10", "1|2"}, {"", "~1", "1|2"},
+		{"i~1", "i", "1|1 2|1"}, {"i~10", "i~9", "1|1 2|1"}, {"i", "j~1", "1|1 2|1"}, {"i", "i~x", "1|1 2|1"},
+	} {
+		r.sub(c.refusedIn+" and "+c.writtenIn, func(r *typedRig) {
+			refused, written := streamA, streamA
+			refused.Incarnation, written.Incarnation = c.refusedIn, c.writtenIn
+			h := r.start()
+			h.on(refused).write(0, undecodable.at(5), undecodable.at(5))
+			h.on(written).write(0, put(1, 2).at(5), del(2).at(5))
+			h.on(refused).retry(0, put(1, 1).at(5), put(2, 1).at(5))
+			r.want(amounts, c.want)
+			r.want(kept, "")
+		})
+	}
+}

@@ -95,10 +95,21 @@ func (t *target) winsSQL(alias string) string {
 	follows := "true"
 	if t.tracked {
 		follows = fmt.Sprintf(`case when (t._twg_partition, t._twg_topic, t._twg_incarnation, t._twg_cluster) = (%[1]s._twg_partition, %[1]s._twg_topic, %[1]s._twg_incarnation, %[1]s._twg_cluster)
-			then %[1]s._twg_position >= t._twg_position else %[1]s._twg_timestamp_ms >= t._twg_timestamp_ms end is not false`, alias)
+			then %[1]s._twg_position >= t._twg_position
+			when %[1]s._twg_timestamp_ms = t._twg_timestamp_ms then not (%[2]s)
+			else %[1]s._twg_timestamp_ms > t._twg_timestamp_ms end is not false`, alias, begunAnewSQL(alias))
 	}
 	if len(t.eventTime) == 0 {
 		return follows
 	}
 	return fmt.Sprintf("case when (%[1]s) > (%[2]s) then true when (%[1]s) < (%[2]s) then false else %[3]s end", fieldsOf(alias, t.eventTime), fieldsOf("t", t.eventTime), follows)
+}
+
+// begunAnewSQL is true if the table's row is of a later beginning of the new row's stream.
+func begunAnewSQL(alias string) string {
+	const suffix = `'~([1-9][0-9]{0,8})$'`
+	return fmt.Sprintf(`case when strpos(t._twg_incarnation, '~') = 0 then false
+		else (t._twg_partition, t._twg_topic, t._twg_cluster, regexp_replace(t._twg_incarnation, %[2]s, ''))
+				= (%[1]s._twg_partition, %[1]s._twg_topic, %[1]s._twg_cluster, regexp_replace(%[1]s._twg_incarnation, %[2]s, ''))
+			and substring(t._twg_incarnation from %[2]s)::integer > coalesce(substring(%[1]s._twg_incarnation from %[2]s)::integer, 0) end`, alias, suffix)
 }

@@ -2,6 +2,8 @@ package typedtable
 
 import (
 	"cmp"
+	"regexp"
+	"strings"
 
 	"github.com/apache/arrow-go/v18/arrow/array"
 
@@ -52,7 +54,20 @@ func (v version) follows(old version) bool {
 	if v.stream == old.stream {
 		return v.position >= old.position
 	}
-	return v.timestamp >= old.timestamp
+	return v.timestamp > old.timestamp || v.timestamp == old.timestamp && !begunAnew(old.stream, v.stream)
+}
+
+// beginning takes apart the incarnation of a stream that was reset or cut: x~2.
+var beginning = regexp.MustCompile(`(?s)^(.*?)(?:~([1-9][0-9]{0,8}))?$`)
+
+// begunAnew reports that s is a later beginning of the earlier stream.
+func begunAnew(s, earlier sdk.Stream) bool {
+	if !strings.Contains(s.Incarnation, "~") {
+		return false
+	}
+	a, b := beginning.FindStringSubmatch(s.Incarnation), beginning.FindStringSubmatch(earlier.Incarnation)
+	s.Incarnation, earlier.Incarnation = a[1], b[1]
+	return s == earlier && cmp.Or(len(a[2])-len(b[2]), cmp.Compare(a[2], b[2])) > 0
 }
 
 // compareTime is 0 unless both have an event time.
