@@ -46,7 +46,9 @@ func (r *reader) attend(ctx context.Context, c net.Conn) {
 	defer stop()
 	defer c.Close()
 	from := c.RemoteAddr().String()
+	r.peers.Add(1)
 	err := r.talk(ctx, cancel, c)
+	r.peers.Add(-1)
 	<-r.seats
 	if err != nil && !errors.Is(err, errProbe) && ctx.Err() == nil {
 		r.warn("a peer's connection is closed", "peer", from, "error", err)

@@ -193,3 +193,39 @@ func TestAddressTaken(t *testing.T) {
 	first.close()
 	third.until("assignment", func() bool { return third.assigned == 1 })
 }
+
+func TestRecordAboveTheHostsLimitTakesNoEarlierOneWithIt(t *testing.T) {
+	address := freeAddress(t)
+	h := newHost(t)
+	h.limits.MaxRecordBytes, h.credit = 4, 1
+	h.open(`"listen":%q`, address)
+	dial(t, "tcp", address).send("good\ntoo long\n")
+	h.until("waiting for credit", func() bool { return h.waiting > 0 && h.credit <= 0 })
+	h.await("good")
+	h.close() // while the other waits for credit
+}
+
+func TestEndWarnsOfWhatMayBeLost(t *testing.T) {
+	for want, c := range map[string]struct{ leaves, commits bool }{
+		"connected=1 unconfirmed_records=0": {false, true},
+		"connected=0 unconfirmed_records=1": {true, false},
+		"":                                  {true, true},
+	} {
+		address := freeAddress(t)
+		h := newHost(t).open(`"listen":%q`, address)
+		peer := dial(t, "tcp", address)
+		peer.send("a\n")
+		h.await("a")
+		if c.leaves {
+			_ = peer.Conn.(*net.TCPConn).CloseWrite()
+			peer.expectEnd()
+		}
+		if c.commits {
+			h.commit(1)
+		}
+		h.close()
+		if said := h.log.String(); !strings.Contains(said, want) || strings.Contains(said, "may be lost") != (want != "") {
+			t.Errorf("want %q, got %s", want, said)
+		}
+	}
+}

@@ -16,7 +16,7 @@ var errRunOver = errors.New("the run is over")
 // deliver sends records under whatever run there is, until they are sent. nil
 // also where the source or the connection ends.
 func (p *peer) deliver(ctx context.Context, records [][]byte) error {
-	for {
+	for ctx.Err() == nil {
 		r, err := p.reader.stream.current(ctx)
 		if err != nil {
 			return nil
@@ -26,6 +26,7 @@ func (p *peer) deliver(ctx context.Context, records [][]byte) error {
 			return err
 		}
 	}
+	return nil
 }
 
 // deliverUnder sends records under one run. errRunOver: none of them was,

@@ -73,7 +73,7 @@ func (p *peer) gather(ctx context.Context) (records [][]byte, err error) {
 		switch {
 		case err != nil:
 			return records, err
-		case n > 0 && len(records) > 0 && (len(records) >= p.limits.FrameRecords || size+len(record) > p.limits.FrameBytes):
+		case n > 0 && len(records) > 0 && (len(records) >= p.limits.FrameRecords || size+len(record) > p.limits.FrameBytes || len(record) > p.limits.MaxRecordBytes):
 			return records, nil
 		case n > 0:
 			p.lo += n

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/twg-io/twg/plugins/socket-source/framing"
@@ -27,6 +28,7 @@ type reader struct {
 	// the stream.
 	seats   chan struct{}
 	speaker speaker
+	peers   atomic.Int64 // that are being read from
 
 	life    context.Context // ends with Close; it is no call's
 	cancel  context.CancelFunc
@@ -116,8 +118,18 @@ func (r *reader) Drop(ctx context.Context, runs []uint64) error { return r.strea
 // Close implements sdk.Reader. Nothing is reported once it has returned.
 func (r *reader) Close(context.Context) error {
 	r.closing.Do(func() {
+		peers := r.peers.Load()
 		r.cancel()
 		r.wg.Wait()
+		r.warnOfLoss(peers)
 	})
 	return nil
+}
+
+// warnOfLoss cannot tell how much the peers' connections still held.
+func (r *reader) warnOfLoss(peers int64) {
+	if unconfirmed := r.stream.unconfirmed(); !r.set.Resume && (peers > 0 || unconfirmed > 0) {
+		r.log.Warn("the source ends, and what its peers sent last may be lost; stop them a moment before twg, or use resume",
+			"connected", peers, "unconfirmed_records", unconfirmed)
+	}
 }

@@ -16,6 +16,7 @@ type stream struct {
 	changed  chan struct{} // closed and replaced when anything changes
 	assigned bool
 	run      *run // nil: none, or one that has ended
+	last     *run // the same, even if it has ended
 }
 
 // run is one run. Who sends holds turn, and owns next then.
@@ -78,7 +79,7 @@ func (s *stream) begin(ctx, life context.Context, st sdk.Start) error {
 	}
 	r := &run{id: st.Run, next: st.Position, durable: st.Position, turn: make(chan struct{}, 1)}
 	r.ctx, r.end = context.WithCancel(life)
-	s.set(func() { s.run = r })
+	s.set(func() { s.run, s.last = r, r })
 	return nil
 }
 
@@ -121,11 +122,21 @@ func (s *stream) commit(m sdk.Mark) (err error) {
 		switch {
 		case !s.assigned || m.Stream != s.id:
 			err = sdk.Errorf(sdk.KindFenced, "commit "+m.Stream.String(), "the stream is not assigned")
-		case s.run != nil && s.run.id == m.Run:
-			s.run.durable = max(s.run.durable, m.Next)
+		case s.last != nil && s.last.id == m.Run:
+			s.last.durable = max(s.last.durable, m.Next)
 		case s.run != nil:
 			err = sdk.Errorf(sdk.KindFenced, "commit "+m.Stream.String(), "run %d is over", m.Run)
 		}
 	})
 	return err
+}
+
+// unconfirmed counts what the last run has sent beyond its commits. Nobody may be sending.
+func (s *stream) unconfirmed() int64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.last == nil {
+		return 0
+	}
+	return s.last.next - s.last.durable
 }
