@@ -187,8 +187,12 @@ func TestCSV(t *testing.T) {
 		columns=I_D @ 1 -> 1 null false null null
 		columns=Report, @ 1,a -> !skip_lines
 		1,a -> !no header
+		columns=id,,column_2 @ 1,2,3 -> !its unnamed one
 		columns=id,id @ 1,2 -> !two columns
 		columns=id,name @ , -> filtered`+"\ncolumns=id,name @ 1,\xe9 -> !not UTF-8")
+	if got, _ := outcomes(setOf(s).NewConverter(Append), "columns=id,name\r @ 1,a\r"); got[0] != `1 "a" false null null` {
+		t.Errorf("a line that ended with two carriage returns: %s", got[0])
+	}
 	s = plain("b int32; from /column_2")
 	s.Format, s.Delimiter = spec.CSV, ":"
 	expect(t, setOf(s), Append, `1:2 -> 2`)

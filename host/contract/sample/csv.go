@@ -2,7 +2,6 @@ package sample
 
 import (
 	"bytes"
-	"encoding/csv"
 	"errors"
 	"regexp"
 	"slices"
@@ -26,7 +25,7 @@ type row struct {
 }
 
 func (f *file) splitCSV() error {
-	text := f.wholeLines()
+	text := string(f.wholeLines())
 	delimiter := guessDelimiter(text)
 	rows := readRows(text, delimiter, f.options.Records+headRows)
 	if width, _ := commonest(rows, func(r row) int { return r.fields }); len(rows) == 0 || width < 2 && f.options.Format != spec.CSV {
@@ -64,7 +63,7 @@ func (f *file) addRows(header row, rows []row) {
 }
 
 // guessDelimiter prefers the one that cuts most rows alike, then the one that makes most fields.
-func guessDelimiter(text []byte) rune {
+func guessDelimiter(text string) rune {
 	best, score := ',', []int{0, 0}
 	for _, d := range "\t;,|" {
 		width, n := commonest(readRows(text, d, headRows), func(r row) int { return r.fields })
@@ -78,7 +77,18 @@ func guessDelimiter(text []byte) rune {
 // findHeader passes over titles and remarks, which are narrower than the table.
 func findHeader(rows []row) int {
 	width, _ := commonest(rows, func(r row) int { return r.last })
-	return max(0, slices.IndexFunc(rows, func(r row) bool { return r.last >= width && 2*r.filled >= width }))
+	fields, _ := commonest(rows, func(r row) int { return r.fields })
+	at := max(0, slices.IndexFunc(rows, func(r row) bool { return r.last >= width && 2*r.filled >= width }))
+	if at+1 < len(rows) && rows[at].isTitleOf(rows[at+1], fields) {
+		return at + 1
+	}
+	return at
+}
+
+// isTitleOf tells a title from a header where the records are as sparse as it is.
+func (r row) isTitleOf(next row, fields int) bool {
+	namesAll := next.fields == fields && next.filled == fields && next.numbers == 0
+	return namesAll && r.filled < fields && (r.filled == 1 || r.fields < fields)
 }
 
 // commonest is the measure that most rows with content have, and their number.
@@ -94,16 +104,13 @@ func commonest(rows []row, measure func(row) int) (most, count int) {
 	return most, count
 }
 
-func readRows(text []byte, delimiter rune, most int) (rows []row) {
-	r := csv.NewReader(bytes.NewReader(text))
-	r.Comma, r.LazyQuotes, r.FieldsPerRecord, r.ReuseRecord = delimiter, true, -1, true
-	for len(rows) < most {
-		from := len(text) - len(bytes.TrimLeft(text[r.InputOffset():], "\r\n"))
-		fields, err := r.Read()
-		if err != nil { // with these options, only the end
-			break
-		}
-		if to := len(bytes.TrimRight(text[:r.InputOffset()], "\r\n")); to > from {
+// readRows splits as file-source does.
+func readRows(text string, delimiter rune, most int) (rows []row) {
+	for rest := text; rest != "" && len(rows) < most; {
+		var fields []string
+		from := len(text) - len(rest)
+		fields, rest = value.CutRecord(rest, string(delimiter))
+		if to := len(strings.TrimRight(text[:len(text)-len(rest)], "\r\n")); to > from {
 			rows = append(rows, measure(span{from, to}, fields))
 		}
 	}

@@ -1,6 +1,7 @@
 package value
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -39,6 +40,7 @@ func (c *CSV) Decode(t *Tree, header, line []byte) error {
 	if c.headerErr != nil {
 		return c.headerErr
 	}
+	line = bytes.TrimRight(line, "\r") // Python on Windows ends lines with two
 	if strings.Trim(view(line), c.delimiter+" \t") == "" {
 		return ErrBlank
 	}
@@ -75,7 +77,7 @@ func (c *CSV) addField(t *Tree, i int, field string, quoted bool) error {
 	case c.header != "" && i >= len(c.names):
 		return fmt.Errorf("the line has more fields than the header's %d: quote fields that contain %q", len(c.names), c.delimiter)
 	default:
-		t.name = "column_" + strconv.Itoa(i+1)
+		t.name = unnamed(i)
 	}
 	if field == "" && !quoted {
 		t.add(node{kind: Null, untyped: true})
@@ -84,6 +86,8 @@ func (c *CSV) addField(t *Tree, i int, field string, quoted bool) error {
 	}
 	return nil
 }
+
+func unnamed(i int) string { return "column_" + strconv.Itoa(i+1) }
 
 func (c *CSV) readHeader() error {
 	c.delimiter = string(rune(cmp.Or(c.Delimiter, guessDelimiter(c.header))))
@@ -150,29 +154,10 @@ func checkNames(names []string) error {
 		}
 		seen[t.checked(name)] = true
 	}
+	for i, name := range names {
+		if name == "" && seen[unnamed(i)] {
+			return fmt.Errorf("the header has a column %q, which is also what its unnamed one is called", unnamed(i))
+		}
+	}
 	return t.err
-}
-
-func cutField(s, delimiter string) (field, rest string, more bool, err error) {
-	if strings.HasPrefix(s, `"`) {
-		end := endOfQuotes(s)
-		if end < 0 {
-			return s, "", false, errors.New("not CSV: a quote is never closed")
-		}
-		field, s = strings.ReplaceAll(s[1:end], `""`, `"`), s[end+1:]
-	}
-	tail, rest, more := strings.Cut(s, delimiter)
-	return field + tail, rest, more, nil
-}
-
-func endOfQuotes(s string) int {
-	for i := 1; ; i += 2 {
-		n := strings.IndexByte(s[i:], '"')
-		if n < 0 {
-			return -1
-		}
-		if i += n; !strings.HasPrefix(s[i+1:], `"`) {
-			return i
-		}
-	}
 }
