@@ -75,6 +75,7 @@ func TestComputedColumns(t *testing.T) {
 		"bool; expr double('Inf') > big[1] && double('-Inf') < big[1]":   "true",
 		"bool; expr 9007199254740993 == big[4] && 1 <= j.b && j.b < 1.5": "true",
 		"bool; expr big[5] == big[4] && big[4] in [9007199254740993]":    "true",
+		"bool; expr price < double('NaN') || double('NaN') < price":      "false",
 		"bool; expr 1 < j.a":                                             "no such overload",
 		"int32; expr 2.0 * big[3]":                                       "3000",
 		"date; expr date(timestamp)":                                     `"1969-07-20"`,

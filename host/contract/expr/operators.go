@@ -3,6 +3,7 @@ package expr
 import (
 	"fmt"
 	"math"
+	"slices"
 
 	"cel.dev/cel-go/cel"
 	"cel.dev/cel-go/common/decls"
@@ -12,19 +13,15 @@ import (
 )
 
 func decimalFunctions() []cel.EnvOption {
-	return append(conversions(),
+	return append(slices.Concat(conversions(), comparisons()),
 		cel.Function("decimal", cel.Overload("decimal_to_decimal", []*cel.Type{decimalType}, decimalType, cel.UnaryBinding(toDecimal))),
 		cel.Function("@decimal_in", cel.Overload(decimalIn, []*cel.Type{cel.DynType, cel.ListType(cel.DynType)}, cel.BoolType, cel.BinaryBinding(inList))),
 		cel.Function(operators.Negate, cel.Overload("negate_decimal", []*cel.Type{decimalType}, decimalType)),
 		cel.Function("round", cel.Overload("round_decimal", []*cel.Type{decimalType, cel.IntType}, decimalType, cel.BinaryBinding(round))),
-		operator(operators.Add, decimalType, decimal.Add),
-		operator(operators.Subtract, decimalType, decimal.Subtract),
-		operator(operators.Multiply, decimalType, decimal.Multiply),
-		operator(operators.Divide, decimalType, decimal.Divide),
-		comparison(operators.Less, -1, -1), comparison(operators.LessEquals, -1, 0),
-		comparison(operators.Greater, 1, 1), comparison(operators.GreaterEquals, 0, 1),
-		anyComparison(operators.Less), anyComparison(operators.LessEquals),
-		anyComparison(operators.Greater), anyComparison(operators.GreaterEquals),
+		arithmetic(operators.Add, decimal.Add),
+		arithmetic(operators.Subtract, decimal.Subtract),
+		arithmetic(operators.Multiply, decimal.Multiply),
+		arithmetic(operators.Divide, decimal.Divide),
 	)
 }
 
@@ -50,32 +47,28 @@ func conversions() (out []cel.EnvOption) {
 	return out
 }
 
-func comparison(name string, lowest, highest types.Int) cel.EnvOption {
-	return operator(name, cel.BoolType, func(d decimal, v Val) Val {
-		result := d.Compare(v)
-		if sign, ok := result.(types.Int); ok {
-			return types.Bool(lowest <= sign && sign <= highest)
-		}
-		return result
-	})
-}
-
 // anyOperands begins the overloads that compare whatever they meet, decimals included.
 const anyOperands = "any"
 
-func anyComparison(name string) cel.EnvOption {
-	want := accepts[name]
-	return cel.Function("@any"+name, cel.Overload(anyOperands+name, []*cel.Type{cel.DynType, cel.DynType}, cel.BoolType,
-		cel.BinaryBinding(func(left, right Val) Val {
-			if isNaN(left) || isNaN(right) {
-				return types.False
-			}
-			result := order(left, right)
-			if sign, ok := result.(types.Int); ok {
-				return types.Bool(want[1+sign])
-			}
-			return result
-		})))
+func comparisons() (out []cel.EnvOption) {
+	for _, name := range []string{operators.Less, operators.LessEquals, operators.Greater, operators.GreaterEquals} {
+		compare, unknown := accepts[name].compare, []*cel.Type{cel.DynType, cel.DynType}
+		out = append(out,
+			operator(name, cel.BoolType, compare),
+			cel.Function("@any"+name, cel.Overload(anyOperands+name, unknown, cel.BoolType, cel.BinaryBinding(compare))))
+	}
+	return out
+}
+
+func (want signs) compare(left, right Val) Val {
+	if isNaN(left) || isNaN(right) {
+		return types.False
+	}
+	result := order(left, right)
+	if sign, ok := result.(types.Int); ok {
+		return types.Bool(want[1+sign])
+	}
+	return result
 }
 
 func isNaN(v Val) bool {
@@ -94,6 +87,12 @@ func order(left, right Val) Val {
 	return types.NoSuchOverloadErr()
 }
 
+func arithmetic(name string, op func(decimal, Val) Val) cel.EnvOption {
+	return operator(name, decimalType, func(left, right Val) Val {
+		return withDecimal(left, func(d decimal) Val { return op(d, right) })
+	})
+}
+
 var operands = [][]*cel.Type{
 	{decimalType, decimalType}, {decimalType, cel.IntType}, {decimalType, cel.DoubleType},
 	{cel.IntType, decimalType}, {cel.DoubleType, decimalType},
@@ -102,10 +101,8 @@ var operands = [][]*cel.Type{
 // operator declares an operator between a decimal and any number. CEL's operators
 // take no further bindings and ask only their left operand, which fails for 2 * price.
 // But calls are bound by overload id, so a hidden function supplies the bindings.
-func operator(name string, result *cel.Type, op func(decimal, Val) Val) cel.EnvOption {
-	binding := cel.BinaryBinding(func(left, right Val) Val {
-		return withDecimal(left, func(d decimal) Val { return op(d, right) })
-	})
+func operator(name string, result *cel.Type, op func(left, right Val) Val) cel.EnvOption {
+	binding := cel.BinaryBinding(op)
 	var declared, bound []cel.FunctionOpt
 	for _, args := range operands {
 		id := fmt.Sprint(args[0], name, args[1])
