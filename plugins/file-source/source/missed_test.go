@@ -147,3 +147,18 @@ func TestRotationsWithoutRecordsAreNotNamed(t *testing.T) {
 		})
 	}
 }
+
+func TestAHeaderThatHasTakenARotationsNameDoesNotExcuseIt(t *testing.T) {
+	dir, l := t.TempDir(), newLayout(&Settings{Format: "csv", Header: true, Delimiter: ","})
+	listed := func(text string) rotation {
+		path := put(t, dir, "a.log.1", text)
+		info, err := os.Stat(path)
+		must(t, err)
+		return rotation{path: path, seen: seenAs(info)}
+	}
+	full := listed("id\n1\n")
+	move(t, dir, "a.log.1", "a.log.2")
+	if bare := listed("id\n"); l.isBare(full) || !l.isBare(bare) {
+		t.Errorf("bare: the one with a record %t, the header %t", l.isBare(full), l.isBare(bare))
+	}
+}

@@ -229,3 +229,19 @@ func TestEndWarnsOfWhatMayBeLost(t *testing.T) {
 		}
 	}
 }
+
+func TestCommitAfterADropLeavesNothingToWarnOf(t *testing.T) {
+	address := freeAddress(t)
+	h := newHost(t).open(`"listen":%q`, address)
+	peer := dial(t, "tcp", address)
+	peer.send("a\n")
+	_ = peer.Conn.(*net.TCPConn).CloseWrite()
+	peer.expectEnd()
+	h.await("a")
+	last := sdk.Mark{Stream: theStream, Run: h.run.Run, Next: 1}
+	h.drop()
+	errs := h.reader.Commit(t.Context(), []sdk.Mark{last})
+	if h.close(); errs != nil || strings.Contains(h.log.String(), "may be lost") {
+		t.Errorf("%v: %s", errs, &h.log)
+	}
+}
