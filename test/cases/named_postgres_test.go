@@ -93,9 +93,12 @@ func TestNamedPartitionsResumeFromPostgres(t *testing.T) {
 	}
 	p.End()
 
+	// The killed host may have written all 80. Only a later record shows that the first
+	// host has the stream, and so that the second will be the later one to acquire it.
+	w.produce(numbered(1)...)
 	first := start(t, file)
-	first.Eventually("80 rows", func() bool { return d.positions() == upTo(80) })
-	second, n := start(t, file), 80
+	first.Eventually("81 rows", func() bool { return d.positions() == upTo(81) })
+	second, n := start(t, file), 81
 	second.Eventually("the second host to begin", func() bool {
 		w.produce(numbered(1)...)
 		n++
