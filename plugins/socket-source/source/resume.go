@@ -32,12 +32,16 @@ func (p *peer) resume(ctx context.Context, hangUp context.CancelFunc) error {
 	if a.position < asked || a.position > r.next {
 		return p.gap(whole, r, a.position)
 	}
+	awaitAcks := func() {}
 	if a.acks {
-		p.wg.Go(func() { p.acknowledge(ctx, r, asked) })
+		awaitAcks = p.startAcks(ctx, r, asked)
 	}
 	err = p.goOn(ctx, r, r.next-a.position)
 	if errors.Is(err, errNoRepeat) {
 		return p.gap(whole, r, a.position)
+	}
+	if err == nil {
+		awaitAcks() // a peer that has closed only its own direction still reads
 	}
 	return unlessOver(ctx, err)
 }
@@ -118,41 +122,6 @@ func (p *peer) goOn(ctx context.Context, r *run, repeated int64) error {
 		}
 		if err != nil {
 			return p.ended(err)
-		}
-	}
-}
-
-// How often a peer is told what is durable, and how long it may take to read
-// that.
-const (
-	ackPause   = 200 * time.Millisecond
-	ackTimeout = 10 * time.Second
-)
-
-// acknowledge tells the peer what is durable, until ctx ends. A peer that does
-// not read what it has asked for is cut off.
-func (p *peer) acknowledge(ctx context.Context, r *run, told int64) {
-	s := p.reader.stream
-	for {
-		var next int64
-		if s.wait(ctx, func() bool { next = r.durable; return next > told }) != nil {
-			return
-		}
-		_ = p.conn.SetWriteDeadline(time.Now().Add(ackTimeout)) // if it fails, so does the write
-		if _, err := p.conn.Write([]byte(durableLine(next))); err != nil {
-			if ctx.Err() == nil {
-				p.warn("a peer does not read what is durable", "peer", p.conn.RemoteAddr().String(), "error", err)
-			}
-			p.conn.Close()
-			return
-		}
-		told = next
-		t := time.NewTimer(ackPause)
-		select {
-		case <-t.C:
-		case <-ctx.Done():
-			t.Stop()
-			return
 		}
 	}
 }
