@@ -64,9 +64,10 @@ func freeName(f *field, taken []string) string {
 
 // What the words of a name suggest.
 var (
-	timeName  = regexp.MustCompile(`(^|_)(time|timestamp|datetime|ts|date|at|epoch|created|updated|modified|expires|since|until)(_|$)`)
-	dateName  = regexp.MustCompile(`(^|_)(date|day|birthday|on)$`)
-	moneyName = regexp.MustCompile(`(^|_)(amount|price|cost|total|subtotal|balance|fee|tax|salary|revenue|usd|eur|gbp)(_|$)`)
-	codeName  = regexp.MustCompile(`(^|_)(zip|zipcode|postcode|postal|plz|phone|isbn|ean|fips)(_code|_number)?$`)
-	keyName   = regexp.MustCompile(`(^|_)(id|uuid|guid|key|sku|code)$`)
+	timeName    = regexp.MustCompile(`(^|_)(time|timestamp|datetime|ts|date|at|epoch|created|updated|modified|expires|since|until)(_|$)`)
+	dateName    = regexp.MustCompile(`(^|_)(date|day|birthday|on)$`)
+	moneyName   = regexp.MustCompile(`(^|_)(amount|price|cost|total|subtotal|balance|fee|tax|salary|revenue|usd|eur|gbp)(_|$)`)
+	codeName    = regexp.MustCompile(`(^|_)(zip|zipcode|postcode|postal|plz|phone|isbn|ean|fips)(_code|_number)?$`)
+	versionName = regexp.MustCompile(`(^|_)(version|ver|release|revision|firmware)(_no|_number)?$`)
+	keyName     = regexp.MustCompile(`(^|_)(id|uuid|guid|key|sku|code)$`)
 )

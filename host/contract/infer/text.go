@@ -51,6 +51,8 @@ func proposeForText(name string, values []value.Value) []choice {
 
 func spelledTypes(name string, values []value.Value) []choice {
 	switch untyped := all(values, value.Value.Untyped); {
+	case areVersions(name, values):
+		return nil
 	case all(values, isNumber) && !slices.ContainsFunc(values, likeCode) && !codeName.MatchString(name) && (untyped || moneyName.MatchString(name)):
 		return proposeForNumbers(name, values)
 	case untyped && floatsWithNaN(values):
@@ -77,6 +79,8 @@ func whyText(name string, values []value.Value) string {
 	switch i := slices.IndexFunc(values, likePadded); {
 	case i >= 0 && all(values, likeDigits):
 		return fmt.Sprintf("Text, because a number would lose the leading zero of %.40q.", values[i].Text())
+	case areVersions(name, values):
+		return "Text, because as numbers the versions 1.10 and 1.1 would be the same."
 	case all(values, isNumber) && codeName.MatchString(name):
 		return "Text, because such codes can begin with a zero."
 	case all(values, isNumber) && !values[0].Untyped():
@@ -93,6 +97,10 @@ func whyText(name string, values []value.Value) string {
 		return fmt.Sprintf("Text, because %.40q is not a plain number like -1234.5.", oddOne(values, isNumber))
 	}
 	return ""
+}
+
+func areVersions(name string, values []value.Value) bool {
+	return versionName.MatchString(name) && all(values, isNumber) && !all(values, isInteger)
 }
 
 var likeCode = like(`^\d+[eE]\d+$`)
