@@ -37,6 +37,9 @@ func (f *file) splitCSV() error {
 	}
 	at := findHeader(rows)
 	f.noteHeader(rows[at], at)
+	if at+1 < len(rows) && rows[at].lacksLastName(rows[at+1].last) {
+		f.note("Line %d was taken for the header, but its last name is empty. If it is a title, remove it from the sample.", f.lineAt(rows[at].from))
+	}
 	f.addRows(rows[at], rows[at+1:])
 	return nil
 }
@@ -82,8 +85,19 @@ func findHeader(rows []row) int {
 	if at+1 < len(rows) && rows[at].isTitleOf(rows[at+1], fields) {
 		return at + 1
 	}
+	if at > 0 && at+1 < len(rows) && rows[at-1].lacksLastName(width) && rows[at].isRecordLike(rows[at+1]) {
+		return at - 1
+	}
 	return at
 }
+
+// lacksLastName reports whether r could name every column but the last.
+func (r row) lacksLastName(width int) bool {
+	return r.fields >= width && r.last == width-1 && r.filled == r.last && r.filled > 1 && r.numbers == 0
+}
+
+// isRecordLike goes by numbers, without which a record looks like a header.
+func (r row) isRecordLike(next row) bool { return r.numbers > 0 && r.numbers >= next.numbers }
 
 // isTitleOf tells a title from a header where the records are as sparse as it is.
 func (r row) isTitleOf(next row, fields int) bool {
