@@ -12,7 +12,7 @@ import (
 	"github.com/twg-io/twg/sdk/frame"
 )
 
-// headRows are the rows by which delimiter and header are found.
+// headRows is how many rows may lie above the records.
 const headRows = 100
 
 // row is a record of CSV.
@@ -65,24 +65,12 @@ func (f *file) addRows(header row, rows []row) {
 	}
 }
 
-// guessDelimiter prefers the one that cuts most rows alike, then the one that makes most fields.
-func guessDelimiter(text string) rune {
-	best, score := ',', []int{0, 0}
-	for _, d := range "\t;,|" {
-		width, n := commonest(readRows(text, d, headRows), func(r row) int { return r.fields })
-		if s := []int{n, width}; width > 1 && slices.Compare(s, score) > 0 {
-			best, score = d, s
-		}
-	}
-	return best
-}
-
 // findHeader passes over titles and remarks, which are narrower than the table.
 func findHeader(rows []row) int {
 	width, _ := commonest(rows, func(r row) int { return r.last })
 	fields, _ := commonest(rows, func(r row) int { return r.fields })
 	at := max(0, slices.IndexFunc(rows, func(r row) bool { return r.last >= width && 2*r.filled >= width }))
-	if at+1 < len(rows) && rows[at].isTitleOf(rows[at+1], fields) {
+	if width < fields && at+1 < len(rows) && rows[at].isTitleOf(rows[at+1], fields) {
 		return at + 1
 	}
 	if at > 0 && at+1 < len(rows) && rows[at-1].lacksLastName(width) && rows[at].isRecordLike(rows[at+1]) {

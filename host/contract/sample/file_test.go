@@ -54,6 +54,7 @@ func TestFiles(t *testing.T) {
 		"title, and an empty name":  {text: "Sales,,\nid,name,\n1,Ann,x\n2,Bo,y\n", want: "line 3 id,name,=1,Ann,x|"},
 		"padded remark above names": {text: "Exported by,Ann,\nid,name,n\n1,Ann,3\n2,Bo,4\n", want: "line 3 id,name,n=1,Ann,3|"},
 		"padded remark above years": {text: "Unit,tonnes,,\nland,name,2023,2024\n1,Chile,3,5\n2,Peru,4,6\n", want: "line 3 land,name,2023,2024=1,Chile,3,5|"},
+		"unnamed index":             {text: ",name\nann,Rome\nbo,Oslo\n", want: "line 2 ,name=ann,Rome|"},
 		"no header":                 {text: "1,x\n2,y\n", want: "line 2 1,x=2,y||Line 1 was taken for the header, but it has numbers"},
 		"Windows-1252":              {text: "a,b\n1,\xe9\n", want: "line 2 a,b=1,é||The file is not UTF-8"},
 		"carriage returns":          {text: "a,b\r1,2\r", want: "line 2 a,b=1,2||Lines end"},

@@ -1,0 +1,41 @@
+package sample
+
+import (
+	"slices"
+	"strings"
+)
+
+// headLines are the lines by which the delimiter is found.
+const headLines = 1000
+
+// guessDelimiter prefers the one that cuts most lines alike, then the one that makes most fields.
+// Counting rows would favour a wrong one, which does not see the quotes around line ends.
+func guessDelimiter(text string) rune {
+	text = firstLines(text, headLines)
+	best, score := ',', []int{0, 0}
+	for _, d := range "\t;,|" {
+		rows := readRows(text, d, headLines)
+		width, _ := commonest(rows, func(r row) int { return r.fields })
+		if s := []int{linesOfWidth(text, rows, width), width}; width > 1 && slices.Compare(s, score) > 0 {
+			best, score = d, s
+		}
+	}
+	return best
+}
+
+func linesOfWidth(text string, rows []row, width int) (lines int) {
+	for _, r := range rows {
+		if r.fields == width && r.filled > 0 {
+			lines += 1 + strings.Count(text[r.from:r.to], "\n")
+		}
+	}
+	return lines
+}
+
+func firstLines(text string, n int) string {
+	rest := text
+	for range n {
+		_, rest, _ = strings.Cut(rest, "\n")
+	}
+	return text[:len(text)-len(rest)]
+}
