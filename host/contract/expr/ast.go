@@ -36,37 +36,40 @@ func widenNull(e ast.Expr) {
 	}
 }
 
-// askTheDecimal keeps an operator from asking a left operand of unknown type, which
-// knows nothing of the decimal on its right.
+// askTheDecimal keeps an operator from asking a left operand that knows nothing of
+// the decimal on its right.
 func askTheDecimal(tree *ast.AST, e ast.Expr) {
 	name, args := e.AsCall().FunctionName(), e.AsCall().Args()
-	if name == operators.In && seeksDecimal(tree.GetType(args[0].ID()), tree.GetType(args[1].ID())) {
-		tree.SetReference(e.ID(), ast.NewFunctionReference(decimalIn))
-	}
-	if len(args) == 2 && tree.GetType(args[1].ID()).IsExactType(types.DynType) {
-		allowForDecimal(tree, e)
-	}
-	if len(args) != 2 || !tree.GetType(args[1].ID()).IsExactType(decimalType) {
+	if len(args) != 2 || args[0].AsIdent() == anyNull || args[1].AsIdent() == anyNull {
 		return
 	}
-	if name == operators.Equals || name == operators.NotEquals {
-		slices.Reverse(args)
-	} else if ids := tree.GetOverloadIDs(e.ID()); len(ids) > 1 && strings.HasSuffix(ids[0], name+"decimal") {
+	left, right, ids := tree.GetType(args[0].ID()), tree.GetType(args[1].ID()), tree.GetOverloadIDs(e.ID())
+	switch {
+	case mayMissDecimal(name, left, right):
+		e.SetKindCase(ast.NewExprFactory().NewCall(e.ID(), anyOperands+name, args...))
+		if name != operators.In || args[1].Kind() != ast.ListKind {
+			return // CEL counts steps by the overload, so that stays
+		}
+		tree.SetReference(e.ID(), ast.NewFunctionReference()) // or it would make a set, which no decimal is in
+	case right.IsExactType(decimalType) && len(ids) > 1 && strings.HasSuffix(ids[0], name+"decimal"):
 		tree.SetReference(e.ID(), ast.NewFunctionReference(ids[0]))
 	}
 }
 
-// allowForDecimal orders with a right operand of unknown type, which is a decimal
-// if it is a long number. No integer or double equals such a one.
-func allowForDecimal(tree *ast.AST, e ast.Expr) {
-	name := e.AsCall().FunctionName()
-	if _, compares := accepts[name]; compares && name != operators.Equals {
-		tree.SetReference(e.ID(), ast.NewFunctionReference(anyOperands+name))
+// mayMissDecimal reports whether CEL's own comparison could be wrong for these types.
+func mayMissDecimal(name string, left, right *types.Type) bool {
+	switch name {
+	case operators.In:
+		return mayHoldDecimal(right) || mayHoldDecimal(left) && !right.IsExactType(types.NewListType(types.StringType))
+	case operators.Equals, operators.NotEquals:
+		return mayHoldDecimal(right) && !left.IsExactType(decimalType)
 	}
+	return slices.Contains(orderings, name) && right.IsExactType(types.DynType)
 }
 
-func seeksDecimal(v, in *types.Type) bool {
-	return in.Kind() == types.ListKind && (v.IsExactType(decimalType) || in.Parameters()[0].IsExactType(decimalType))
+func mayHoldDecimal(t *types.Type) bool {
+	return t.IsExactType(decimalType) || t.Kind() == types.DynKind || t.Kind() == types.StructKind ||
+		slices.ContainsFunc(t.Parameters(), mayHoldDecimal)
 }
 
 // multipliesWork reports whether an expression can do more than pass over its

@@ -93,6 +93,8 @@ func toDecimal(v Val) Val {
 		return v
 	case types.Int:
 		return decimal{new(big.Rat).SetInt64(int64(v))}
+	case types.Uint:
+		return decimal{new(big.Rat).SetUint64(uint64(v))}
 	case types.Double:
 		return parseDecimal(strconv.FormatFloat(float64(v), 'g', -1, 64))
 	case types.String:

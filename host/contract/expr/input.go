@@ -100,21 +100,17 @@ func Of(v value.Value) Val {
 	return types.NullValue
 }
 
-// number is a double if that is spelled with the same digits, and otherwise an integer or a decimal.
+// number is a double if that is spelled with the same digits, and otherwise a decimal.
 func number(text string) Val {
 	const surelyKept = 15
 	near := double(text)
 	if len(text) <= surelyKept && !strings.ContainsAny(text, "eE") {
 		return near
 	}
-	exact := parseDecimal(text)
-	if exact.Equal(near) == types.True {
-		return near
+	if exact := parseDecimal(text); exact.Equal(near) != types.True {
+		return exact
 	}
-	if d, ok := exact.(decimal); ok && d.r.IsInt() && d.r.Num().IsInt64() {
-		return types.Int(d.r.Num().Int64())
-	}
-	return exact
+	return near
 }
 
 func double(number string) Val {
