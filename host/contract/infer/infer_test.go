@@ -57,6 +57,7 @@ var guesses = []struct{ header, records, want, remark string }{
 	{"ZIP Code", "10115", "zip_code string /ZIP Code", "can begin with a zero"},
 	{"app_version", "1.9\n1.10", "app_version string", "1.10 and 1.1"},
 	{"version", "1\n2", "version int64", ""},
+	{"days_since_release", "1.5\n2.25", "days_since_release float64", ""},
 	{"conversion", "1.9\n1.10", "conversion float64", ""},
 	{"n,ok,x", "1,true,\n2,false,1.5", "n int64; ok bool; x float64 null", ""},
 	{"n", "1\n2\nN/A", "n string", `"N/A" is not a plain number`},

@@ -68,6 +68,6 @@ var (
 	dateName    = regexp.MustCompile(`(^|_)(date|day|birthday|on)$`)
 	moneyName   = regexp.MustCompile(`(^|_)(amount|price|cost|total|subtotal|balance|fee|tax|salary|revenue|usd|eur|gbp)(_|$)`)
 	codeName    = regexp.MustCompile(`(^|_)(zip|zipcode|postcode|postal|plz|phone|isbn|ean|fips)(_code|_number)?$`)
-	versionName = regexp.MustCompile(`(^|_)(version|ver|release|revision|firmware)(_no|_number)?$`)
+	versionName = regexp.MustCompile(`((^|_)(version|ver|firmware)|^release|^revision)(_no|_number)?$`)
 	keyName     = regexp.MustCompile(`(^|_)(id|uuid|guid|key|sku|code)$`)
 )

@@ -20,8 +20,8 @@ type row struct {
 	span
 	fields int
 	// filled counts the fields that are not blank; last is the number of the last of them.
-	filled, last int
-	numbers      int
+	filled, last   int
+	numbers, years int
 }
 
 func (f *file) splitCSV() error {
@@ -84,8 +84,10 @@ func (r row) lacksLastName(width int) bool {
 	return r.fields >= width && r.last == width-1 && r.filled == r.last && r.filled > 1 && r.numbers == 0
 }
 
-// isRecordLike goes by numbers, without which a record looks like a header.
-func (r row) isRecordLike(next row) bool { return r.numbers > 0 && r.numbers >= next.numbers }
+// isRecordLike goes by numbers, without which a record looks like a header. Years may be names.
+func (r row) isRecordLike(next row) bool {
+	return r.numbers > 0 && r.numbers >= next.numbers && r.years <= next.years
+}
 
 // isTitleOf tells a title from a header where the records are as sparse as it is.
 func (r row) isTitleOf(next row, fields int) bool {
@@ -119,7 +121,10 @@ func readRows(text string, delimiter rune, most int) (rows []row) {
 	return rows
 }
 
-var number = regexp.MustCompile(`^-?\d[\d.,:/-]*$`)
+var (
+	number = regexp.MustCompile(`^-?\d[\d.,:/-]*$`)
+	year   = regexp.MustCompile(`^(19|20)\d\d\b`)
+)
 
 func measure(at span, fields []string) row {
 	r := row{span: at, fields: len(fields)}
@@ -129,6 +134,9 @@ func measure(at span, fields []string) row {
 		}
 		if number.MatchString(field) {
 			r.numbers++
+		}
+		if year.MatchString(field) {
+			r.years++
 		}
 	}
 	return r

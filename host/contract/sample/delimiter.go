@@ -11,22 +11,22 @@ const headLines = 1000
 // guessDelimiter prefers the one that cuts most lines alike, then the one that makes most fields.
 // Counting rows would favour a wrong one, which does not see the quotes around line ends.
 func guessDelimiter(text string) rune {
-	text = firstLines(text, headLines)
+	head := firstLines(text, headLines)
 	best, score := ',', []int{0, 0}
 	for _, d := range "\t;,|" {
-		rows := readRows(text, d, headLines)
+		rows := slices.DeleteFunc(readRows(text, d, headLines), func(r row) bool { return r.from >= len(head) })
 		width, _ := commonest(rows, func(r row) int { return r.fields })
-		if s := []int{linesOfWidth(text, rows, width), width}; width > 1 && slices.Compare(s, score) > 0 {
+		if s := []int{linesOfWidth(head, rows, width), width}; width > 1 && slices.Compare(s, score) > 0 {
 			best, score = d, s
 		}
 	}
 	return best
 }
 
-func linesOfWidth(text string, rows []row, width int) (lines int) {
+func linesOfWidth(head string, rows []row, width int) (lines int) {
 	for _, r := range rows {
 		if r.fields == width && r.filled > 0 {
-			lines += 1 + strings.Count(text[r.from:r.to], "\n")
+			lines += 1 + strings.Count(head[r.from:min(r.to, len(head)-1)], "\n")
 		}
 	}
 	return lines

@@ -14,6 +14,7 @@ func TestQuotedTextDoesNotDecideTheDelimiter(t *testing.T) {
 		"address#id" + strings.Repeat("\n\"a~b~c\nd~e~f\"#1", 20),
 		"id#note\n1#a~\"b" + strings.Repeat("\n2#c", 300),
 		"id#note\n1#a~\"b" + strings.Repeat("\n2#c", 300) + "\n3#5\"\n4#d",
+		"id#address#n" + strings.Repeat("\n1#\"a~b\nc~d\ne~f\ng~h\"#5", headLines),
 	} {
 		for _, outer := range delimiters {
 			for _, inner := range strings.ReplaceAll(delimiters, string(outer), "") {

@@ -53,7 +53,7 @@ func TestFiles(t *testing.T) {
 		"last name is empty":        {text: "id,name,\n1,Ann,x\n2,Bo,y\n", want: "line 2 id,name,=1,Ann,x|line 3 id,name,=2,Bo,y||Line 1 was taken for the header, but its last name is empty"},
 		"title, and an empty name":  {text: "Sales,,\nid,name,\n1,Ann,x\n2,Bo,y\n", want: "line 3 id,name,=1,Ann,x|"},
 		"padded remark above names": {text: "Exported by,Ann,\nid,name,n\n1,Ann,3\n2,Bo,4\n", want: "line 3 id,name,n=1,Ann,3|"},
-		"padded remark above years": {text: "Unit,tonnes,,\nland,name,2023,2024\n1,Chile,3,5\n2,Peru,4,6\n", want: "line 3 land,name,2023,2024=1,Chile,3,5|"},
+		"padded remark above years": {text: "Unit,tonnes,\nland,2023,2024\nChile,3,5\nPeru,4,6\n", want: "line 3 land,2023,2024=Chile,3,5|"},
 		"unnamed index":             {text: ",name\nann,Rome\nbo,Oslo\n", want: "line 2 ,name=ann,Rome|"},
 		"no header":                 {text: "1,x\n2,y\n", want: "line 2 1,x=2,y||Line 1 was taken for the header, but it has numbers"},
 		"Windows-1252":              {text: "a,b\n1,\xe9\n", want: "line 2 a,b=1,é||The file is not UTF-8"},
