@@ -88,6 +88,9 @@ func equalElements(left, right traits.Lister) bool {
 }
 
 func equalFields(left, right traits.Mapper) bool {
+	if o, ok := left.(*object); ok {
+		left = o.whole() // whose iterator does not sort
+	}
 	return !exists(left, func(key Val) bool {
 		other, found := right.Find(key)
 		return !found || !equal(left.Get(key), other)
