@@ -46,7 +46,8 @@ type lease struct{ id, fence uint64 }
 type world struct {
 	m     *disk.Mem
 	procs []*proc
-	fuse  int // operations until the process that acts dies; negative: none
+	fuse  int  // operations until the process that acts dies; negative: none
+	cut   bool // the power went
 
 	held, tried map[cell]bool // told, and asked for
 	floors      map[key][2]int64
@@ -78,7 +79,8 @@ func newWorld() *world {
 	return w
 }
 
-// dumb applies the files in the simplest way, and makes nothing durable.
+// dumb applies the files in the simplest way, and makes nothing durable. Only a power
+// cut may leave a hole, and only below a checkpoint: it keeps any subset of removals.
 func (w *world) dumb() (*state, error) {
 	fuse := w.fuse
 	w.fuse = -1
@@ -100,6 +102,9 @@ func (w *world) dumb() (*state, error) {
 		e, err := wrapper{}.Read(bytes.NewReader(b), int64(len(b)))
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)
+		}
+		if w.cut && n != last+1 {
+			last = 0
 		}
 		if e.checkpoint {
 			*st = *newState()
@@ -306,6 +311,7 @@ func (w *world) read(t *rapid.T, p *proc) error {
 }
 
 func (w *world) powerCut(t *rapid.T) {
+	w.cut = true
 	w.m.PowerCut(func(what string) bool { return rapid.Bool().Draw(t, what) })
 	for i := range w.procs {
 		w.procs[i] = nil
