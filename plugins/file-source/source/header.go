@@ -30,15 +30,16 @@ func (l *layout) begin(header []byte) error {
 	header = slices.Clone(bytes.TrimPrefix(header, bom))
 	l.headers = []frame.Header{{Name: "columns", Value: header}}
 	l.columns, l.key = nil, -1
+	seen := map[string]bool{}
 	for i, f := range l.csv.Fields(nil, header) {
 		name := string(f)
-		if l.set.CSVAs == "json" && slices.Contains(l.columns, name) {
+		if l.set.CSVAs == "json" && seen[name] {
 			return fmt.Errorf("there are two columns %q, which csv_as = json cannot tell apart", name)
 		}
 		if name == "" {
 			name = columnName(i)
 		}
-		l.columns = append(l.columns, name)
+		l.columns, seen[name] = append(l.columns, name), true
 		if name == l.set.Key {
 			l.key = i
 		}

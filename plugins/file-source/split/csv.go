@@ -16,7 +16,7 @@ const quote = '"'
 // Next implements Splitter.
 func (c CSV) Next(b []byte) (Record, bool) {
 	end, _ := c.end(b)
-	if end < 0 {
+	if end == len(b) {
 		return Record{}, false
 	}
 	return c.record(b[:end], end+1), true
@@ -25,7 +25,7 @@ func (c CSV) Next(b []byte) (Record, bool) {
 // Last implements Splitter. A quote that is not closed makes no record.
 func (c CSV) Last(b []byte) (Record, bool) {
 	end, open := c.end(b)
-	if open || end >= 0 {
+	if open || end < len(b) {
 		return Record{}, false
 	}
 	return c.record(b, len(b)), true
@@ -36,31 +36,41 @@ func (c CSV) record(line []byte, n int) Record {
 	return Record{Value: line, Len: n, Skip: len(line) == 0}
 }
 
-// end is where the record's newline stands, or -1; open: inside of quotes.
+// end is where the record's newline stands, or len(b); open: inside of quotes.
 func (c CSV) end(b []byte) (at int, open bool) {
-	for i := 0; i < len(b); {
-		if b[i] == quote {
-			n := closing(b[i+1:])
-			if n < 0 {
-				return -1, true
-			}
-			i += n + 2
+	for i, stop := 0, -1; ; {
+		if stop < i {
+			stop = i + lineLength(b[i:])
 		}
-		stop := bytes.IndexByte(b[i:], '\n')
-		line := b[i:]
-		if stop >= 0 {
-			line = b[i : i+stop]
+		if i = c.opening(b[:stop], i); i < 0 {
+			return stop, false
 		}
-		next := bytes.IndexByte(line, c.Delimiter)
-		if next < 0 {
-			if stop < 0 {
-				return -1, false
-			}
-			return i + stop, false
+		n := closing(b[i+1:])
+		if n < 0 {
+			return len(b), true
 		}
-		i += next + 1
+		i += n + 2
 	}
-	return -1, false
+}
+
+func lineLength(b []byte) int {
+	if n := bytes.IndexByte(b, '\n'); n >= 0 {
+		return n
+	}
+	return len(b)
+}
+
+// opening is where the first quoted field at or after i begins, or -1.
+func (c CSV) opening(record []byte, i int) int {
+	for ; ; i++ {
+		n := bytes.IndexByte(record[i:], quote)
+		if n < 0 {
+			return -1
+		}
+		if i += n; i == 0 || record[i-1] == c.Delimiter {
+			return i
+		}
+	}
 }
 
 // closing is where a quoted field ends, from its first byte on, or -1.
