@@ -7,6 +7,9 @@ cd "$(dirname "$0")/.."
 . test/steps.sh
 only "$@"
 
+# The code chooses the cases of property tests, so that a second run meets what the first did.
+export RAPID_SEED=${RAPID_SEED:-$(git ls-files -s '*.go' | cksum | cut -d' ' -f1)}
+
 layout() {
   local unformatted
   unformatted=$(find . -name '*.go' -not -path './test/.cache/*' -exec gofmt -l {} +)

@@ -21,6 +21,13 @@ kills_lanes() { faults -kills 200 -topology lanes -rate 150; }
 kills_racing() { faults -kills 20 -topology lanes -rate 100 -race; }
 # Tests with the tag "soak" have names that begin with TestSoak.
 slow_tests() { go test -tags services,soak -timeout 30m -run '^TestSoak' $(git grep -lE '^//go:build .*soak' -- '*.go' | xargs dirname | sort -u | sed 's|^|./|'); }
+# The tests that call rapid.Check, with new cases in every run.
+properties() {
+  local files names
+  files=$(git grep -lF rapid.Check -- '*_test.go')
+  names=$(awk -F'[ (]' '/^func / { name = $2 } /rapid\.Check/ { print name }' $files | paste -sd'|')
+  RAPID_CHECKS=${RAPID_CHECKS:-1000} go test -tags services -timeout 60m -run "^($names)\$" $(dirname $files | sort -u | sed 's|^|./|')
+}
 race() { go test -race -tags services -timeout 30m ./plugins/... ./cmd/twg/... ./host/contract/...; }
 world() { GOGC=400 go test ./host/pipeline -run 'World$' -steps 1000000 -seed "${SEED:-0}" -timeout 60m; }
 mutants() { test/mutants.sh all; }
@@ -29,6 +36,7 @@ test/setup.sh chromium
 step kills_lanes
 step race
 step slow_tests
+step properties
 step kills_zerobus
 step kills_named
 step kills_postgres
