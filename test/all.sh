@@ -8,7 +8,7 @@ cd "$(dirname "$0")/.."
 only "$@"
 
 # The code chooses the cases of property tests, so that a second run meets what the first did.
-export RAPID_SEED=${RAPID_SEED:-$(git ls-files -s '*.go' | cksum | cut -d' ' -f1)}
+export RAPID_SEED=${RAPID_SEED:-$(git grep -h '' -- '*.go' | cksum | cut -d' ' -f1)}
 
 layout() {
   local unformatted

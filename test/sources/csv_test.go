@@ -10,6 +10,7 @@ import (
 )
 
 // A preview must show the records that a run delivers. This tries every short text.
+// The host only measures these fields, and cuts carriage returns off their ends.
 func TestHostAndPluginSplitCSVAlike(t *testing.T) {
 	var extend func(text string)
 	extend = func(text string) {

@@ -46,8 +46,8 @@ type lease struct{ id, fence uint64 }
 type world struct {
 	m     *disk.Mem
 	procs []*proc
-	fuse  int  // operations until the process that acts dies; negative: none
-	cut   bool // the power went
+	fuse  int      // operations until the process that acts dies; negative: none
+	kept  []string // the commits that the last power cut left
 
 	held, tried map[cell]bool // told, and asked for
 	floors      map[key][2]int64
@@ -103,7 +103,7 @@ func (w *world) dumb() (*state, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
-		if w.cut && n != last+1 {
+		if slices.Contains(w.kept, name) && !slices.Contains(w.kept, linklog.Name(n-1, wrappedSuffix)) {
 			last = 0
 		}
 		if e.checkpoint {
@@ -311,11 +311,15 @@ func (w *world) read(t *rapid.T, p *proc) error {
 }
 
 func (w *world) powerCut(t *rapid.T) {
-	w.cut = true
-	w.m.PowerCut(func(what string) bool { return rapid.Bool().Draw(t, what) })
-	for i := range w.procs {
-		w.procs[i] = nil
-	}
+	w.cut(func(what string) bool { return rapid.Bool().Draw(t, what) })
+}
+
+func (w *world) cut(keep func(what string) bool) {
+	w.m.PowerCut(keep)
+	clear(w.procs)
+	dir, _ := w.m.Dir().Sub("_twg")
+	names, _ := dir.List()
+	w.kept = commits(names, wrappedSuffix)
 }
 
 // check compares the files with what was told.

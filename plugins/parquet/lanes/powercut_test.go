@@ -39,8 +39,8 @@ func cutWhileTidying(t *testing.T, removed int) *world {
 		return nil
 	}
 	recordEach(t, w.m, 0, 10)
-	w.m.Fail, w.cut = nil, true
-	w.m.PowerCut(func(what string) bool {
+	w.m.Fail = nil
+	w.cut(func(what string) bool {
 		i := slices.IndexFunc(tidied, func(n uint64) bool { return what == "removal of "+pathOf(n) })
 		return i >= 0 && removed>>i&1 == 1
 	})
@@ -80,6 +80,7 @@ func TestNoPowerCutExcusesAHoleAboveTheCheckpoint(t *testing.T) {
 	if err := s.dir.Remove(linklog.Name(s.log.Checkpoint()+1, wrappedSuffix)); err != nil {
 		t.Fatal(err)
 	}
+	w.cut(func(string) bool { return true })
 	if _, err := w.dumb(); err == nil {
 		t.Error("the model accepts it")
 	}
