@@ -79,6 +79,9 @@ func (l *layout) otherDelimiter(record []byte) (string, bool) {
 
 // advice says what to do about a header that is not as expected.
 func (l *layout) advice(header []byte) string {
+	if l.onlyCR(header) {
+		return strayCR
+	}
 	if d, ok := l.otherDelimiter(header); ok {
 		return fmt.Sprintf("it seems to need delimiter = %q", d)
 	}

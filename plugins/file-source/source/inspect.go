@@ -23,15 +23,31 @@ func (p *pass) inspect(tn *turn, head []byte) error {
 	return nil
 }
 
+const strayCR = "it has carriage returns, and only a newline ends a record"
+
+// onlyCR reports that lines would end at carriage returns, and that none ends at a
+// newline. What stands in a quoted field counts as neither.
 func (l *layout) onlyCR(head []byte) bool {
-	return l.charset.Unit == 1 && !bytes.Contains(head, []byte("\n")) && bytes.Contains(bytes.Trim(head, "\r"), []byte("\r"))
+	if head = bytes.Trim(head, "\r"); l.charset.Unit != 1 || bytes.IndexByte(head, '\r') < 0 {
+		return false
+	}
+	converted := bytes.ReplaceAll(head, []byte("\r"), []byte("\n"))
+	for line, at := 0, 0; ; line++ {
+		r, ok := l.splitterAt(line).Next(converted[at:])
+		if !ok {
+			return line > 0
+		}
+		if at += r.Len; head[at-1] == '\n' {
+			return false
+		}
+	}
 }
 
 // doubt is empty if all looks well.
 func (l *layout) doubt(head []byte) string {
 	switch {
 	case l.onlyCR(head):
-		return "it has carriage returns, and only a newline ends a record"
+		return strayCR
 	case !l.charset.Decodes() && !utf8.Valid(head[:bytes.LastIndexAny(head, "\n ,;")+1]):
 		return `it is not UTF-8; set encoding = "windows-1252" or the like to decode it, or "bytes" to keep it as it is`
 	case l.set.Format == "ndjson" && slices.ContainsFunc(l.firstRecords(head), notJSON):
@@ -48,7 +64,7 @@ func (l *layout) csvDoubt(records [][]byte) string {
 	if len(records) == 0 {
 		return ""
 	}
-	if _, ok := l.otherDelimiter(records[0]); ok {
+	if _, ok := l.otherDelimiter(records[0]); ok || l.onlyCR(records[0]) {
 		return l.advice(records[0])
 	}
 	columns := len(l.csv.Fields(nil, records[0]))
