@@ -71,7 +71,7 @@ func checkText(text []byte) error {
 func (f *file) modernize() (err error) {
 	if bytes.Count(f.text, []byte("\r")) > 2*bytes.Count(f.text, newline) {
 		f.text = bytes.ReplaceAll(f.text, []byte("\r"), newline)
-		f.note("Lines end with a carriage return alone. file-source needs LF or CRLF.")
+		f.note("Lines end with a carriage return alone. For such a file under 4 KiB, file-source needs follow = false.")
 	}
 	multibyte := func(r rune) bool { return r >= utf8.RuneSelf && r != utf8.RuneError }
 	if !utf8.Valid(f.wholeLines()) && !bytes.ContainsFunc(f.text, multibyte) {

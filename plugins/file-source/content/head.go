@@ -3,6 +3,7 @@ package content
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 
@@ -23,6 +24,18 @@ func (r *Reader) Head() ([]byte, error) {
 		return nil, fmt.Errorf("%w but a tar archive; unpack it", ErrForeign)
 	}
 	return head, nil
+}
+
+// Section returns what there is of the content between two positions. It moves the position.
+func (r *Reader) Section(ctx context.Context, from, to int64) ([]byte, error) {
+	if err := r.SeekTo(ctx, from); err != nil {
+		return nil, err
+	}
+	b, err := io.ReadAll(io.LimitReader(r, to-from))
+	if errors.Is(err, ErrCut) || errors.Is(err, ErrCorrupt) {
+		return b, nil // damage is reported when the records get there
+	}
+	return b, err
 }
 
 // LeadingNULs counts the zero bytes at the start of the content, which a writer

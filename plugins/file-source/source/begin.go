@@ -35,7 +35,7 @@ func (p *pass) begin(ctx context.Context, in *content.Reader, tn *turn, size int
 	}
 	p.out.skip(int(from - tn.from))
 	p.reset(in, size)
-	if tn.first && unit == 1 && !in.Compressed() && p.set.Format != "csv" && (!p.set.Follow || p.set.LastLine == "hold") {
+	if tn.first && unit == 1 && !p.layout.cr && !in.Compressed() && p.set.Format != "csv" && (!p.set.Follow || p.set.LastLine == "hold") {
 		return p.tellEnd(in, tn, size)
 	}
 	return nil
@@ -49,17 +49,19 @@ func (p *pass) textStart(ctx context.Context, in *content.Reader, tn *turn) (int
 		return 0, err
 	}
 	written, mark, err := charset.Of(head, p.set.Encoding)
-	if err == nil {
-		p.layout.use(written)
-		err = p.inspect(tn, head[mark:])
-	}
-	switch {
-	case err != nil:
+	if err != nil {
 		return 0, &damage{path: tn.path, err: err}
-	case len(head) > 0 && head[0] == 0 && written.Unit == 1 && p.set.Encoding != "bytes":
-		return in.LeadingNULs(ctx)
 	}
-	return int64(mark), nil
+	start := int64(mark)
+	if len(head) > 0 && head[0] == 0 && written.Unit == 1 && p.set.Encoding != "bytes" {
+		if start, err = in.LeadingNULs(ctx); err != nil {
+			return 0, err
+		}
+	}
+	if head, err = p.layout.probe(ctx, in, written, head, start); err == nil {
+		p.inspect(tn, head)
+	}
+	return start, err
 }
 
 // header reads the header and returns where it ends. If the file does not have

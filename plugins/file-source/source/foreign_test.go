@@ -96,7 +96,6 @@ func TestRefusedByName(t *testing.T) {
 		"tar archive":           gz(t, "a"+strings.Repeat("\x00", 256)+"ustar\x0000\n"),
 		`encoding = "utf-16le"`: "o\x00n\x00e\x00\n\x00",
 		`encoding = "utf-16be"`: "\x00o\x00n\x00e\x00\n",
-		"carriage return":       "{}\r{}\r",
 	} {
 		scene(t, words, func(t *testing.T, h *host, dir string) {
 			path := put(t, dir, "a", bytes)

@@ -14,7 +14,7 @@ import (
 // mean nothing.
 func (l *layout) splitterAt(line int) split.Splitter {
 	if line < l.set.SkipLines {
-		return l.charset.Splitter(split.Lines{})
+		return l.charset.Splitter(split.Lines{CR: l.cr})
 	}
 	return l.split
 }
@@ -79,7 +79,7 @@ func (l *layout) otherDelimiter(record []byte) (string, bool) {
 
 // advice says what to do about a header that is not as expected.
 func (l *layout) advice(header []byte) string {
-	if l.onlyCR(header) {
+	if l.hasCR(header) {
 		return strayCR
 	}
 	if d, ok := l.otherDelimiter(header); ok {

@@ -1,9 +1,9 @@
 package source
 
 import (
-	"fmt"
 	"time"
 
+	"github.com/twg-io/twg/plugins/file-source/content"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -13,10 +13,42 @@ import (
 // endsWithin is when such a host has ended that was told that there is nothing.
 const endsWithin = 10 * time.Second
 
-// heldBack warns of a last line of n bytes, once, if the host may end without it.
-func (r *reader) heldBack(path string, n int64) {
-	if r.table.isNews(path, n) {
-		r.log.Warn("the last line of a file has no newline and is held back; add one, or set follow = false to read files as they are", "file", path, "bytes_held_back", n)
+// held is the end of a file that is not delivered yet.
+type held struct {
+	bytes int64
+	// cr: it is all of a short file with carriage returns, which do not count for
+	// the first lines that identify a file.
+	cr bool
+}
+
+const orReadOnce = ", or set follow = false to read files as they are"
+
+// heldOf is for a file that lacks the lines that would identify it.
+func (s *scanner) heldOf(in *content.Reader, size int64) held {
+	if s.layout.endsLinesWithCR(in) {
+		return held{bytes: size, cr: true}
+	}
+	end, err := lastLineEnd(in.File(), size)
+	if err != nil {
+		return held{} // it was cut, and is looked at again
+	}
+	return held{bytes: size - end}
+}
+
+func (h held) reason(path string) string {
+	if h.cr {
+		return path + " is held back, as its lines end with carriage returns and it has less than 4 KiB; save it with newlines" + orReadOnce
+	}
+	return "the last line of " + path + " has no newline; add one" + orReadOnce
+}
+
+// heldBack warns of a last line once, if the host may end without it. A whole file
+// is named whenever it comes.
+func (r *reader) heldBack(path string, h held) {
+	if h.cr {
+		r.log.Warn(h.reason("a file"), "file", path, "bytes_held_back", h.bytes)
+	} else if r.table.isNews(path, h.bytes) {
+		r.log.Warn("the last line of a file has no newline and is held back; add one"+orReadOnce, "file", path, "bytes_held_back", h.bytes)
 	}
 }
 
@@ -52,8 +84,8 @@ func (s *scanner) tellNothing() {
 		s.takeBack()
 	case s.toldNothing.IsZero():
 		s.toldNothing = time.Now()
-		s.events.Topics([]sdk.Topic{{Name: s.stream(name, "").Topic, Presence: sdk.TopicAbsent, Reason: fmt.Sprintf(
-			"there is no record yet, and the last line of %s has no newline; add one, or set follow = false to read files as they are", s.root.join(name))}})
+		reason := "there is no record yet, and " + s.places[name].held.reason(s.root.join(name))
+		s.events.Topics([]sdk.Topic{{Name: s.stream(name, "").Topic, Presence: sdk.TopicAbsent, Reason: reason}})
 	case time.Since(s.toldNothing) >= endsWithin:
 		s.table.locked(s.table.all)
 		s.takeBack()
@@ -73,7 +105,7 @@ func (s *scanner) onlyHeld() (first string) {
 		return ""
 	}
 	for name, p := range s.places {
-		if p.held > 0 && (first == "" || name < first) {
+		if p.held.bytes > 0 && (first == "" || name < first) {
 			first = name
 		}
 	}

@@ -3,44 +3,35 @@ package source
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
 	"slices"
 	"unicode/utf8"
 )
 
-// inspect looks at the beginning of a file for signs that the settings do not fit
-// it. What is certain to be misread is an error; a doubt is a warning.
-func (p *pass) inspect(tn *turn, head []byte) error {
-	switch {
-	case p.set.Encoding == "bytes":
-	case p.set.Format != "text" && p.layout.onlyCR(head):
-		return errors.New(`its lines end with a carriage return alone; convert them with tr '\r' '\n'`)
-	case tn.first && tn.from == 0:
-		if doubt := p.layout.doubt(head); doubt != "" {
-			p.log.Warn("a file may be misread: "+doubt, "file", tn.path)
-		}
+// inspect warns if the beginning of a file has signs that the settings do not fit it.
+func (p *pass) inspect(tn *turn, head []byte) {
+	if p.set.Encoding == "bytes" || !tn.first || tn.from > 0 {
+		return
 	}
-	return nil
+	if doubt := p.layout.doubt(head); doubt != "" {
+		p.log.Warn("a file may be misread: "+doubt, "file", tn.path)
+	}
 }
 
-const strayCR = "it has carriage returns, and only a newline ends a record"
+const strayCR = "it has carriage returns, which do not end its records; if they should, save it with newlines"
 
-// onlyCR reports that lines would end at carriage returns, and that none ends at a
-// newline. What stands in a quoted field counts as neither.
+// hasCR reports a carriage return amid a decoded record, outside quoted fields.
+func (l *layout) hasCR(record []byte) bool {
+	_, ok := l.format(true).Next(bytes.Trim(record, "\r"))
+	return ok
+}
+
+// onlyCR reports that no line ends in head, although it has carriage returns.
 func (l *layout) onlyCR(head []byte) bool {
-	if head = bytes.Trim(head, "\r"); l.charset.Unit != 1 || bytes.IndexByte(head, '\r') < 0 {
+	if _, ok := l.splitterAt(0).Next(head); ok {
 		return false
 	}
-	converted := bytes.ReplaceAll(head, []byte("\r"), []byte("\n"))
-	for line, at := 0, 0; ; line++ {
-		r, ok := l.splitterAt(line).Next(converted[at:])
-		if !ok {
-			return line > 0
-		}
-		if at += r.Len; head[at-1] == '\n' {
-			return false
-		}
-	}
+	r, _ := l.splitterAt(0).Last(head[:len(head)-len(head)%l.charset.Unit])
+	return l.hasCR(r.Value)
 }
 
 // doubt is empty if all looks well.
@@ -64,7 +55,7 @@ func (l *layout) csvDoubt(records [][]byte) string {
 	if len(records) == 0 {
 		return ""
 	}
-	if _, ok := l.otherDelimiter(records[0]); ok || l.onlyCR(records[0]) {
+	if _, ok := l.otherDelimiter(records[0]); ok || l.hasCR(records[0]) {
 		return l.advice(records[0])
 	}
 	columns := len(l.csv.Fields(nil, records[0]))

@@ -29,7 +29,7 @@ func TestLikelyMisreadsAreNamed(t *testing.T) {
 		"id;x\n1;a\n":         {"csv", "need delimiter"},
 		"id\tx\n1\ta\n":       {"csv", "need delimiter"},
 		"sep=;\nid;x\n1;a\n":  {"csv", "need delimiter"},
-		"x,id\ra,1\nb,2\n":    {"csv", "carriage returns"},
+		"x,id\ra\nb,2\n":      {"csv", "carriage returns"},
 		"Report\nid,x\n1,a\n": {"csv", "skip_lines"},
 		"[\n{},\n{}\n]\n":     {"ndjson", "not JSON"},
 		"one\rtwo\r":          {"text", "carriage returns"},
@@ -42,19 +42,6 @@ func TestLikelyMisreadsAreNamed(t *testing.T) {
 			if c.format == "csv" {
 				newHost(t).open(dir, `,"format":"csv","key":"id"`).haltsWith(c.cause)
 			}
-		})
-	}
-}
-
-func TestQuotedNewlinesDoNotHideCarriageReturns(t *testing.T) {
-	for _, text := range []string{"id,x\r1,\"a\nb\"\r2,c\r", "x,id\r\"a\r\nb\",1", "\"i\nd\",x\r1,a\r"} {
-		scene(t, "refused", func(t *testing.T, h *host, dir string) {
-			h.open(put(t, dir, "a", text), `,"follow":false,"format":"csv"`).haltsWith("carriage return alone")
-		})
-	}
-	for _, header := range []string{"\"i\rd\",x\n", "\"i\r\nd\",x\r\n", "id,x\r\r\n", "id\r,x\n"} {
-		scene(t, "read", func(t *testing.T, h *host, dir string) {
-			h.open(put(t, dir, "a.log", header+"1,a\n"), `,"follow":false,"format":"csv"`).has("1,a")
 		})
 	}
 }

@@ -16,13 +16,13 @@ import (
 // one file after the other.
 type layout struct {
 	set     *Settings
-	format  split.Splitter
 	csv     split.CSV
 	pointer pointer // to the key, of ndjson
 
 	// Of the file that is being read.
 	charset charset.Charset
-	split   split.Splitter // format, in the charset
+	cr      bool           // a carriage return ends a line too
+	split   split.Splitter // the format, in the charset
 	columns []string
 	headers []frame.Header // the header columns, of csv
 	key     int            // its column; -1: none
@@ -31,11 +31,10 @@ type layout struct {
 }
 
 func newLayout(set *Settings) *layout {
-	l := &layout{set: set, key: -1, format: split.Lines{SkipBlank: set.Format == "ndjson"}}
+	l := &layout{set: set, key: -1}
 	switch {
 	case set.Format == "csv":
 		l.csv = split.CSV{Delimiter: set.Delimiter[0]}
-		l.format = l.csv
 		if n, err := strconv.Atoi(set.Key); err == nil && !set.Header {
 			l.key = n - 1
 		}
@@ -45,8 +44,17 @@ func newLayout(set *Settings) *layout {
 	return l
 }
 
-// use sets the charset of the file that is read next.
-func (l *layout) use(c charset.Charset) { l.charset, l.split = c, c.Splitter(l.format) }
+// use sets the charset and the line ends of the file that is read next.
+func (l *layout) use(c charset.Charset, cr bool) {
+	l.charset, l.cr, l.split = c, cr, c.Splitter(l.format(cr))
+}
+
+func (l *layout) format(cr bool) split.Splitter {
+	if l.set.Format == "csv" {
+		return split.CSV{Delimiter: l.csv.Delimiter, CR: cr}
+	}
+	return split.Lines{SkipBlank: l.set.Format == "ndjson", CR: cr}
+}
 
 // hasHeader: files begin with the names of their columns.
 func (l *layout) hasHeader() bool { return l.set.Format == "csv" && l.set.Header }

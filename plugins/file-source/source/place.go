@@ -18,7 +18,7 @@ func (s *scanner) identify(name string, p *place) error {
 	if p.trail != nil {
 		s.recut = append(s.recut, p)
 	}
-	path := s.root.join(name)
+	path, named := s.root.join(name), p.held.cr
 	incarnation, err := s.incarnation(path, name, p)
 	if err != nil {
 		err = notReadable(path, 0, err)
@@ -31,7 +31,7 @@ func (s *scanner) identify(name string, p *place) error {
 		p.tries = 0
 		return nil
 	case err == nil && incarnation == "":
-		if p.held > 0 {
+		if p.held.bytes > 0 && !(named && p.held.cr) {
 			s.heldBack(path, p.held)
 		}
 		return nil
@@ -64,7 +64,7 @@ func (s *scanner) add(p *place, id sdk.Stream, pin *os.File) {
 const maxTries = 2
 
 func (s *scanner) incarnation(path, name string, p *place) (string, error) {
-	p.held = 0
+	p.held = held{}
 	if !utf8.ValidString(name) {
 		return "", &damage{path: path, err: errors.New("its name is not UTF-8")}
 	}
@@ -84,10 +84,7 @@ func (s *scanner) incarnation(path, name string, p *place) (string, error) {
 	complete := s.quiet(p.since) && (!s.set.Follow || s.set.LastLine == "deliver" || in.Compressed())
 	incarnation, err := incarnationOf(in, s.layout.headLines(), complete)
 	if err == nil && incarnation == "" && s.waitsForEnd(in) {
-		end, err := lastLineEnd(in.File(), p.seen.size)
-		if err == nil { // else it was cut, and is looked at again
-			p.held = p.seen.size - end
-		}
+		p.held = s.heldOf(in, p.seen.size)
 	}
 	return incarnation, err
 }

@@ -98,7 +98,7 @@ func (p *pass) restCounts() bool {
 		p.table.suspect(tn.file)
 	}
 	if tn.first {
-		p.heldBack(tn.path, int64(len(p.bytes())))
+		p.heldBack(tn.path, held{bytes: int64(len(p.bytes()))})
 	}
 	return false
 }

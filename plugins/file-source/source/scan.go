@@ -53,7 +53,7 @@ type place struct {
 	// how often it was tried to find out, since it has changed.
 	file   *file
 	tries  int
-	held   int64      // how long its last line is, if it keeps the file from being known
+	held   held       // what keeps the file from being known
 	look   int        // the last one that saw it
 	pin    *os.File   // nil: the file is not kept open
 	cut    sdk.Stream // of the content that was seen to be cut here

@@ -9,6 +9,8 @@ import "bytes"
 type CSV struct {
 	// Delimiter stands between fields. It is neither a quote nor a line end.
 	Delimiter byte
+	// CR makes a carriage return alone end a record too.
+	CR bool
 }
 
 const quote = '"'
@@ -40,7 +42,7 @@ func (c CSV) record(line []byte, n int) Record {
 func (c CSV) end(b []byte) (at int, open bool) {
 	for i, stop := 0, -1; ; {
 		if stop < i {
-			stop = i + lineLength(b[i:])
+			stop = i + lineLength(b[i:], c.CR)
 		}
 		if i = c.opening(b[:stop], i); i < 0 {
 			return stop, false
@@ -51,13 +53,6 @@ func (c CSV) end(b []byte) (at int, open bool) {
 		}
 		i += n + 2
 	}
-}
-
-func lineLength(b []byte) int {
-	if n := bytes.IndexByte(b, '\n'); n >= 0 {
-		return n
-	}
-	return len(b)
 }
 
 // opening is where the first quoted field at or after i begins, or -1.

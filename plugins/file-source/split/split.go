@@ -23,17 +23,19 @@ type Splitter interface {
 	Last(b []byte) (r Record, ok bool)
 }
 
-// Lines are records that end with a newline, and with nothing else: a carriage
-// return before it belongs to the record.
+// Lines are records that end with a newline. A carriage return before it belongs to
+// the record.
 type Lines struct {
+	// CR makes a carriage return end a line too.
+	CR bool
 	// SkipBlank leaves out lines of nothing but white space.
 	SkipBlank bool
 }
 
 // Next implements Splitter.
 func (l Lines) Next(b []byte) (Record, bool) {
-	i := bytes.IndexByte(b, '\n')
-	if i < 0 {
+	i := lineLength(b, l.CR)
+	if i == len(b) {
 		return Record{}, false
 	}
 	return l.record(b[:i], i+1), true
@@ -44,4 +46,17 @@ func (l Lines) Last(b []byte) (Record, bool) { return l.record(b, len(b)), true 
 
 func (l Lines) record(line []byte, n int) Record {
 	return Record{Value: line, Len: n, Skip: l.SkipBlank && len(bytes.TrimSpace(line)) == 0}
+}
+
+// lineLength is len(b) if no line ends in b.
+func lineLength(b []byte, cr bool) (n int) {
+	if cr {
+		n = bytes.IndexAny(b, "\r\n")
+	} else {
+		n = bytes.IndexByte(b, '\n')
+	}
+	if n < 0 {
+		return len(b)
+	}
+	return n
 }

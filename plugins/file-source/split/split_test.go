@@ -42,11 +42,11 @@ func TestSplitters(t *testing.T) {
 		{"lines", Lines{}, "a\nb\r\n\n\nc", []string{"a", "b\r", "", ""}, "c"},
 		{"no blank lines", Lines{SkipBlank: true}, "a\n \t\r\n\nb\n", []string{"a", "b"}, ""},
 		{"nothing", Lines{}, "", nil, ""},
-		{"csv", CSV{','}, "a,b\r\nc\n\r\n\nd,\"e\nf\"\n", []string{"a,b", "c", "d,\"e\nf\""}, ""},
-		{"doubled quotes", CSV{','}, "\"a\"\"\nb\",\"\"\n\"\"\"\"\n", []string{"\"a\"\"\nb\",\"\"", `""""`}, ""},
-		{"a quote inside of a field", CSV{','}, "5\" disk,x\ny\n", []string{`5" disk,x`, "y"}, ""},
-		{"an open quote", CSV{','}, "a\n\"b\nc\n", []string{"a"}, "\"b\nc\n"},
-		{"text behind quotes", CSV{';'}, "\"a\"b;c\nd\n", []string{`"a"b;c`, "d"}, ""},
+		{"csv", CSV{Delimiter: ','}, "a,b\r\nc\n\r\n\nd,\"e\nf\"\n", []string{"a,b", "c", "d,\"e\nf\""}, ""},
+		{"doubled quotes", CSV{Delimiter: ','}, "\"a\"\"\nb\",\"\"\n\"\"\"\"\n", []string{"\"a\"\"\nb\",\"\"", `""""`}, ""},
+		{"a quote inside of a field", CSV{Delimiter: ','}, "5\" disk,x\ny\n", []string{`5" disk,x`, "y"}, ""},
+		{"an open quote", CSV{Delimiter: ','}, "a\n\"b\nc\n", []string{"a"}, "\"b\nc\n"},
+		{"text behind quotes", CSV{Delimiter: ';'}, "\"a\"b;c\nd\n", []string{`"a"b;c`, "d"}, ""},
 	} {
 		for _, step := range []int{1, 2, 3, 7, 1000} {
 			got, rest := all(t, c.s, []byte(c.content), step)
@@ -65,9 +65,9 @@ func TestLast(t *testing.T) {
 		ok      bool
 	}{
 		{Lines{}, "abc\r", "abc\r", true},
-		{CSV{','}, "a,\"b\nc\"", "a,\"b\nc\"", true},
-		{CSV{','}, "a,b\r", "a,b", true},
-		{CSV{','}, "a,\"b", "", false},
+		{CSV{Delimiter: ','}, "a,\"b\nc\"", "a,\"b\nc\"", true},
+		{CSV{Delimiter: ','}, "a,b\r", "a,b", true},
+		{CSV{Delimiter: ','}, "a,\"b", "", false},
 	} {
 		if r, ok := c.s.Last([]byte(c.content)); ok != c.ok || ok && (string(r.Value) != c.want || r.Len != len(c.content)) {
 			t.Errorf("%q: %q, %d bytes, %t", c.content, r.Value, r.Len, ok)
@@ -86,7 +86,7 @@ func TestFields(t *testing.T) {
 		`,""`:                 {"", ""},
 	} {
 		var got []string
-		for _, f := range (CSV{','}).Fields(nil, []byte(record)) {
+		for _, f := range (CSV{Delimiter: ','}).Fields(nil, []byte(record)) {
 			got = append(got, string(f))
 		}
 		if !slices.Equal(got, want) {
@@ -114,7 +114,7 @@ func FuzzCSV(f *testing.F) {
 		f.Add([]byte(s), 1)
 	}
 	f.Fuzz(func(t *testing.T, content []byte, step int) {
-		c := CSV{','}
+		c := CSV{Delimiter: ','}
 		got, rest := all(t, c, content, max(1, step&15))
 		again, _ := all(t, c, content, len(content)+1)
 		if !slices.Equal(got, again) {
@@ -147,7 +147,7 @@ func compareStrict(t *testing.T, content []byte, got []string, rest []byte) {
 	}
 	for i, r := range got {
 		var fields []string
-		for _, f := range (CSV{','}).Fields(nil, []byte(r)) {
+		for _, f := range (CSV{Delimiter: ','}).Fields(nil, []byte(r)) {
 			fields = append(fields, string(f))
 		}
 		if !slices.Equal(fields, want[i]) {

@@ -14,7 +14,7 @@ func BenchmarkCSVWidth(b *testing.B) {
 			b.Run(fmt.Sprint(field, fields), func(b *testing.B) {
 				b.SetBytes(int64(len(record)))
 				for b.Loop() {
-					CSV{','}.Next(record)
+					CSV{Delimiter: ','}.Next(record)
 				}
 			})
 		}
