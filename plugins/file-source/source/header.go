@@ -29,17 +29,11 @@ func (l *layout) counts(line int, r split.Record) bool {
 func (l *layout) begin(header []byte) error {
 	header = slices.Clone(bytes.TrimPrefix(header, bom))
 	l.headers = []frame.Header{{Name: "columns", Value: header}}
-	l.columns, l.key = nil, -1
-	seen := map[string]bool{}
-	for i, f := range l.csv.Fields(nil, header) {
-		name := string(f)
-		if l.set.CSVAs == "json" && seen[name] {
-			return fmt.Errorf("there are two columns %q, which csv_as = json cannot tell apart", name)
-		}
-		if name == "" {
-			name = columnName(i)
-		}
-		l.columns, seen[name] = append(l.columns, name), true
+	if err := l.setColumns(l.csv.Fields(nil, header)); err != nil {
+		return err
+	}
+	l.key = -1
+	for i, name := range l.columns {
 		if name == l.set.Key {
 			l.key = i
 		}
@@ -53,8 +47,32 @@ func (l *layout) begin(header []byte) error {
 	return nil
 }
 
-// columnName is what a column without a name is called.
-func columnName(i int) string { return fmt.Sprintf("column_%d", i+1) }
+func (l *layout) setColumns(fields [][]byte) error {
+	l.columns, l.taken = nil, map[string]bool{}
+	for _, f := range fields {
+		name := string(bytes.Runes(f)) // as JSON has it
+		if l.set.CSVAs == "json" && name != "" && l.taken[name] {
+			return fmt.Errorf("there are two columns %q, which csv_as = json cannot tell apart; rename one, or set encoding if the file is not UTF-8", name)
+		}
+		l.columns, l.taken[name] = append(l.columns, string(f)), true
+	}
+	for i := range l.columns {
+		l.columns[i] = l.columnName(i)
+	}
+	return nil
+}
+
+// columnName makes a name up for a column that has none, unlike any in the header.
+func (l *layout) columnName(i int) string {
+	if i < len(l.columns) && l.columns[i] != "" {
+		return l.columns[i]
+	}
+	name := fmt.Sprintf("column_%d", i+1)
+	for l.taken[name] {
+		name += "_"
+	}
+	return name
+}
 
 // keyInOtherSpelling is the one column that has the key's name but for case and
 // spaces around it, or -1.

@@ -24,8 +24,9 @@ type layout struct {
 	cr      bool           // a carriage return ends a line too
 	split   split.Splitter // the format, in the charset
 	columns []string
-	headers []frame.Header // the header columns, of csv
-	key     int            // its column; -1: none
+	taken   map[string]bool // the names in the header
+	headers []frame.Header  // the header columns, of csv
+	key     int             // its column; -1: none
 	fields  [][]byte
 	text    bytes.Buffer
 }
@@ -101,13 +102,9 @@ func (l *layout) object(rec *frame.Record) error {
 	l.text.Reset()
 	between := byte('{')
 	for i, f := range l.fields {
-		name := columnName(i)
-		if i < len(l.columns) {
-			name = l.columns[i]
-		}
 		l.text.WriteByte(between)
 		between = ','
-		l.quote(name)
+		l.quote(l.columnName(i))
 		l.text.WriteByte(':')
 		l.quote(string(f))
 	}
