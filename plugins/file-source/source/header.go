@@ -22,7 +22,11 @@ func (l *layout) splitterAt(line int) split.Splitter {
 // counts is false for what may stand above a header, such as the line that
 // names the delimiter for Excel.
 func (l *layout) counts(line int, r split.Record) bool {
-	return line >= l.set.SkipLines && !r.Skip && string(r.Value) != "sep="+l.set.Delimiter
+	return line >= l.set.SkipLines && !r.Skip && !l.namesDelimiter(r)
+}
+
+func (l *layout) namesDelimiter(r split.Record) bool {
+	return string(r.Value) == "sep="+l.set.Delimiter
 }
 
 // begin takes the header record of a file.

@@ -17,21 +17,25 @@ func (p *pass) inspect(tn *turn, head []byte) {
 	}
 }
 
-const strayCR = "it has carriage returns, which do not end its records; if they should, save it with newlines"
+const strayCR = `it has carriage returns, which do not end its records; if they should, set line_end = "cr"`
 
 // hasCR reports a carriage return amid a decoded record, outside quoted fields.
 func (l *layout) hasCR(record []byte) bool {
 	_, ok := l.format(true).Next(bytes.Trim(record, "\r"))
-	return ok
+	return ok && l.set.LineEnd == "auto"
 }
 
-// onlyCR reports that no line ends in head, although it has carriage returns.
+// onlyCR reports carriage returns in a first record that does not end within head.
 func (l *layout) onlyCR(head []byte) bool {
-	if _, ok := l.splitterAt(0).Next(head); ok {
-		return false
+	for line := range l.set.SkipLines + l.headLines() {
+		r, ok := l.splitterAt(line).Next(head)
+		if !ok {
+			r, _ = l.splitterAt(line).Last(head[:len(head)-len(head)%l.charset.Unit])
+			return l.hasCR(r.Value)
+		}
+		head = head[r.Len:]
 	}
-	r, _ := l.splitterAt(0).Last(head[:len(head)-len(head)%l.charset.Unit])
-	return l.hasCR(r.Value)
+	return false
 }
 
 // doubt is empty if all looks well.

@@ -1,8 +1,8 @@
 package source
 
 import (
-	"bytes"
 	"context"
+	"slices"
 
 	"github.com/twg-io/twg/plugins/file-source/charset"
 	"github.com/twg-io/twg/plugins/file-source/content"
@@ -30,57 +30,70 @@ func (l *layout) probe(ctx context.Context, in *content.Reader, c charset.Charse
 // fit sets the layout for a text that begins with head, and reports whether more of
 // it would make no difference.
 func (l *layout) fit(c charset.Charset, head []byte) (settled bool) {
-	if l.set.Format == "text" {
-		l.use(c, false)
+	if l.set.LineEnd != "auto" || l.set.Format == "text" {
+		l.use(c, l.set.LineEnd == "cr")
 		return true
 	}
 	l.use(c, true)
-	top := l.beforeNewline(head)
-	proven := l.areRecords(top)
-	l.use(c, proven || l.set.Format == "csv" && top.several() && !top.newline)
-	return proven || top.newline
+	w := stretches{layout: l, rest: head[:len(head)-len(head)%c.Unit]}
+	cr, settled := w.guess()
+	l.use(c, cr)
+	return settled
 }
 
-// stretch is a text up to its first newline, cut at carriage returns. Neither counts
-// in a quoted field.
-type stretch struct {
-	lines   [][]byte // the first two that count
-	rest    bool     // a line without an end follows
-	newline bool
-}
-
-func (s stretch) several() bool { return len(s.lines) > 1 || len(s.lines) == 1 && s.rest }
-
-// beforeNewline needs a layout that splits at carriage returns.
-func (l *layout) beforeNewline(text []byte) (s stretch) {
-	for line, begun := 0, false; !s.newline; line++ {
-		r, ok := l.splitterAt(line).Next(text)
-		if !ok {
-			r, _ = l.splitterAt(line).Last(text[:len(text)-len(text)%l.charset.Unit])
-			s.rest = !r.Skip
-			break
-		}
-		if len(s.lines) < 2 && l.counts(line, r) {
-			s.lines = append(s.lines, bytes.Clone(r.Value))
-		}
-		begun = begun || !r.Skip
-		s.newline = begun && bytes.IndexByte(text[r.Len-l.charset.Unit:r.Len], '\n') >= 0
-		text = text[r.Len:]
+// guess is made again for each turn, so what it calls settled must hold whatever is appended.
+func (w *stretches) guess() (cr, settled bool) {
+	if w.hasHeader() {
+		return w.guessByHeader()
 	}
-	return s
+	first := w.nextNotBlank()
+	settled = first.newline || first.many()
+	if w.set.Format == "ndjson" {
+		return severalValues(first.pieces), settled
+	}
+	return first.many() || first.several() && !first.newline, settled
 }
 
-// areRecords reports that the lines cannot well be parts of one record.
-func (l *layout) areRecords(s stretch) bool {
-	if l.set.Format == "ndjson" {
-		return s.several() && !notJSON(s.lines[0])
+// severalValues reports that the pieces cannot be one JSON value with white space in it.
+// The last of many may be unfinished.
+func severalValues(pieces [][]byte) bool {
+	for i := 1; i < min(len(pieces), manyPieces-1); i++ {
+		if !notJSON(pieces[i-1]) && (i == 1 || !notJSON(pieces[i])) {
+			return true
+		}
 	}
-	if !l.hasHeader() || len(s.lines) < 2 {
+	return false
+}
+
+// guessByHeader leans to carriage returns, since what is taken for a title or a header
+// is not delivered. Only a record that fits below them says otherwise.
+func (w *stretches) guessByHeader() (cr, settled bool) {
+	var header stretch
+	for w.line <= w.set.SkipLines || len(header.pieces) == 0 {
+		header = w.next()
+		if cr = cr || header.several(); header.many() || !header.newline {
+			return cr, header.many()
+		}
+	}
+	if !cr {
+		return false, true
+	}
+	record := w.nextNotBlank()
+	return !w.fitsBelow(header, record), record.newline || record.many()
+}
+
+// fitsBelow allows for columns that were pasted to lines that end in CRLF, and for a
+// carriage return in a name.
+func (w *stretches) fitsBelow(header, record stretch) bool {
+	if len(record.pieces) == 0 || record.many() {
 		return false
 	}
-	names, values := l.csv.Fields(nil, s.lines[0]), l.csv.Fields(nil, s.lines[1])
-	pasted := s.lines[1][0] == l.csv.Delimiter // as paste adds columns to lines that end in CRLF
-	return len(names) == len(values) && !pasted
+	if !header.several() {
+		return true
+	}
+	width := header.width(w.csv)
+	pasted := header.pieces[1][0] == w.csv.Delimiter
+	return width > 1 && width == record.width(w.csv) && (pasted || !record.several())
 }
 
 // endsLinesWithCR is for a file that is shorter than maxHead.
@@ -91,5 +104,5 @@ func (l *layout) endsLinesWithCR(in *content.Reader) bool {
 		return false
 	}
 	l.fit(written, head[mark:])
-	return l.cr
+	return l.cr && slices.Contains(head, '\r')
 }

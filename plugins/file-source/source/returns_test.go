@@ -6,6 +6,9 @@ import (
 	"testing"
 
 	"golang.org/x/text/encoding/unicode"
+	"pgregory.net/rapid"
+
+	"github.com/twg-io/twg/plugins/file-source/charset"
 )
 
 const (
@@ -29,6 +32,7 @@ func savings(t *testing.T, text string) map[string]string {
 
 func TestCarriageReturns(t *testing.T) {
 	long := strings.Repeat("x", 20000)
+	rows, each := strings.Repeat("1,a\r", 1500), strings.Repeat("|1,a", 1500)[1:]
 	for name, c := range map[string]struct{ settings, text, want string }{
 		"Macintosh":          {asCSV, "id,x\r1,a\r2,b", "1,a|2,b"},
 		"one record":         {asCSV, "id,x\r1,a", "1,a"},
@@ -44,11 +48,23 @@ func TestCarriageReturns(t *testing.T) {
 		"JSON":               {asNDJSON, "{}\r\r[1]\r2\n", "{}|[1]|2"},
 		"long JSON":          {asNDJSON, `"` + long + "\"\r{}", `"` + long + `"|{}`},
 
+		"ragged, then a newline":        {asCSV, "id,x,y\r1,a\r\n", "1,a"},
+		"a title, then a newline":       {asCSV + `,"skip_lines":1`, "Report\rid,x,y\r" + rows + "\n", each},
+		"an empty cell, then a newline": {asCSV, "id,x\r,a\r2,b\n", ",a|2,b"},
+		"no header, then a newline":     {asBare, rows + "\n", each},
+		"two lines to each newline":     {asCSV, "id,x\r1,a\n2,b\r3,c\n", "1,a|2,b|3,c"},
+		"below sep":                     {asCSV, "sep=,\r\nid,x\r" + rows, each},
+		"below a title's newline":       {asCSV + `,"skip_lines":1`, "Report\nid,x\r1,a", "1,a"},
+		"JSON below a remark":           {asNDJSON, "# log\r{}\r[]\r", "# log|{}|[]"},
+		"by the setting":                {`,"line_end":"cr"`, "a\rb\nc", "a|b|c"},
+
+		"kept by the setting":     {asBare + `,"line_end":"lf"`, "1,a\rb,c", "1,a\rb,c"},
+		"kept in a name":          {asCSV, "id,unit\rprice,n\n1,2,3\n4,a\rb,6\n", "1,2,3|4,a\rb,6"},
 		"kept in a field":         {asCSV, "id,x\n1,a\rb\n", "1,a\rb"},
 		"kept after a quoted one": {asCSV, "\"i\rd\",x\n1,a\rb\n", "1,a\rb"},
 		"kept after two":          {asCSV, "id,x\r\r\n1,a\rb\n", "1,a\rb"},
 		"kept when pasted":        {asCSV, "id,x\r,y\n1,a\r,b\n", "1,a\r,b"},
-		"kept in a title":         {asCSV + `,"skip_lines":1`, "Report\rMay\nid,x\n1,a\rb\n", "1,a\rb"},
+		"kept in a title":         {asCSV + `,"skip_lines":1`, "Report\rMay\r2026\nid,x\n1,a\rb\n", "1,a\rb"},
 		"kept in a first record":  {asBare, "1,a\rb," + long + "\n", "1,a\rb," + long},
 		"kept before a newline":   {asNDJSON, "{}\r\n[]\r\n", "{}\r|[]\r"},
 		"kept as white space":     {asNDJSON, "[1,\r2]", "[1,\r2]"},
@@ -75,10 +91,41 @@ func TestFollowingCarriageReturns(t *testing.T) {
 		add(t, path, "st,b\r")
 		h.has(append(rows, "last,b")...)
 	})
+	for header, settings := range map[string]string{"id,x,note\r": asCSV, "": asBare} {
+		scene(t, "a late newline changes nothing", func(t *testing.T, h *host, dir string) {
+			path := put(t, dir, "a.log", header+strings.Join(rows, "\r")+"\r")
+			h.open(dir, logs+settings).has(rows...)
+			add(t, path, "b,1\rc,2\nd,3\r")
+			h.has(append(rows, "b,1", "c,2", "d,3")...)
+		})
+	}
+	scene(t, "a newline after the header alone is doubted", func(t *testing.T, h *host, dir string) {
+		h.open(put(t, dir, "a.log", "id,x\n"+strings.Join(rows, "\r")), asCSV).awaitLog("set line_end")
+	})
 	scene(t, "a short file that comes later is named", func(t *testing.T, h *host, dir string) {
 		put(t, dir, "a.log", "id,x\n1,a\n")
 		h.open(dir, logs+asCSV).until("the end", h.caughtUp)
 		put(t, dir, "b.log", "id,x\r1,a\r2,b\n")
 		h.awaitLog("less than 4 KiB")
+	})
+}
+
+func TestAppendingKeepsSettledLineEnds(t *testing.T) {
+	utf8, _, err := charset.Of(nil, "utf-8")
+	must(t, err)
+	parts := rapid.SampledFrom([]string{"\r", "\r", "1,a\r", "\n", ",", "a", `"`, "{}", "1", " "})
+	rapid.Check(t, func(t *rapid.T) {
+		set := rapid.SampledFrom([]Settings{
+			{Format: "ndjson"}, {Format: "csv"}, {Format: "csv", Header: true}, {Format: "csv", Header: true, SkipLines: 1},
+		}).Draw(t, "settings")
+		set.Delimiter, set.LineEnd = ",", "auto"
+		text := []byte(strings.Join(rapid.SliceOfN(parts, 20, 60).Draw(t, "text"), ""))
+		whole, part := newLayout(&set), newLayout(&set)
+		whole.fit(utf8, text)
+		for n := range text {
+			if part.fit(utf8, text[:n]) && part.cr != whole.cr {
+				t.Fatalf("%q settles on cr = %t, but not with %q behind it", text[:n], part.cr, text[n:])
+			}
+		}
 	})
 }

@@ -19,6 +19,7 @@ type Settings struct {
 
 	Format    string `twg:"format" default:"text" validate:"oneof=text|ndjson|csv" doc:"text: each line is a record; ndjson: each line that is not blank; csv: CSV records, which may contain quoted line breaks"`
 	Encoding  string `twg:"encoding" default:"utf-8" validate:"oneof=utf-8|utf-16le|utf-16be|windows-1250|windows-1251|windows-1252|iso-8859-1|iso-8859-2|iso-8859-15|bytes" doc:"encoding of files without a byte order mark; values are converted to UTF-8. bytes: leave the content untouched"`
+	LineEnd   string `twg:"line_end" default:"auto" validate:"oneof=auto|lf|cr" doc:"lf: only a newline ends a line; cr: so does each carriage return; auto: lf for text, else as a file's first lines suggest"`
 	Key       string `twg:"key" doc:"where to find a record's key: in ndjson a field's name or a JSON pointer, in csv a column's name, or its number where there is no header"`
 	Delimiter string `twg:"delimiter" default:"," doc:"the csv field separator, one ASCII character"`
 	Header    bool   `twg:"header" default:"true" doc:"the first record of a csv file names its columns"`
