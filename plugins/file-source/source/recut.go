@@ -1,6 +1,7 @@
 package source
 
 import (
+	"bytes"
 	"os"
 	"slices"
 	"strings"
@@ -104,7 +105,9 @@ func (l *layout) isBare(c rotation) bool {
 	return err == nil && seenAs(info).sameAs(c.seen)
 }
 
+// endsAfter is false if carriage returns may end further lines.
 func endsAfter(path string, lines int) bool {
 	head, err := headAt(path, lines+1)
-	return err == nil && len(head) < maxHead && len(head) == endOfLine(head, lines)
+	return err == nil && len(head) < maxHead && len(head) == endOfLine(head, lines) &&
+		!slices.Contains(bytes.TrimRight(head, "\r\n\x00"), '\r')
 }

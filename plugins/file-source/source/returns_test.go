@@ -2,6 +2,9 @@ package source
 
 import (
 	"fmt"
+	"maps"
+	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -56,6 +59,9 @@ func TestCarriageReturns(t *testing.T) {
 		"below sep":                     {asCSV, "sep=,\r\nid,x\r" + rows, each},
 		"below a title's newline":       {asCSV + `,"skip_lines":1`, "Report\nid,x\r1,a", "1,a"},
 		"JSON below a remark":           {asNDJSON, "# log\r{}\r[]\r", "# log|{}|[]"},
+		"no header, eight lines":        {asBare, "1\r2\r3\r4\r5\r6\r7\r8\n", "1|2|3|4|5|6|7|8"},
+		"one column":                    {asCSV, "id\r1\n2\n", "1|2"},
+		"a title, and early newlines":   {asCSV + `,"skip_lines":1`, "Report\rid,x\n0,a\n" + rows, "0,a|" + each},
 		"by the setting":                {`,"line_end":"cr"`, "a\rb\nc", "a|b|c"},
 
 		"kept by the setting":     {asBare + `,"line_end":"lf"`, "1,a\rb,c", "1,a\rb,c"},
@@ -102,12 +108,45 @@ func TestFollowingCarriageReturns(t *testing.T) {
 	scene(t, "a newline after the header alone is doubted", func(t *testing.T, h *host, dir string) {
 		h.open(put(t, dir, "a.log", "id,x\n"+strings.Join(rows, "\r")), asCSV).awaitLog("set line_end")
 	})
+	scene(t, "a short file is named once", func(t *testing.T, h *host, dir string) {
+		path := put(t, dir, "a.log", "id,x\r1,a\r")
+		h.open(dir, logs+asCSV).awaitLog("less than 4 KiB")
+		add(t, path, "2,b\r")
+		put(t, dir, "b.log", "id,x\n3,c\n")
+		if h.await("b.log", "3,c"); strings.Count(h.said(), "less than 4 KiB") != 1 {
+			t.Error(h.said())
+		}
+	})
+	scene(t, "the end is not the last newline", func(t *testing.T, h *host, dir string) {
+		h.open(put(t, dir, "a.log", "1\r2\n3\r"), asNDJSON).until("the end at 6", func() bool {
+			return slices.Equal(slices.Collect(maps.Values(h.ends)), []int64{6})
+		})
+	})
 	scene(t, "a short file that comes later is named", func(t *testing.T, h *host, dir string) {
 		put(t, dir, "a.log", "id,x\n1,a\n")
 		h.open(dir, logs+asCSV).until("the end", h.caughtUp)
 		put(t, dir, "b.log", "id,x\r1,a\r2,b\n")
 		h.awaitLog("less than 4 KiB")
 	})
+}
+
+func TestUndecodedCRLFIsOneLineEnd(t *testing.T) {
+	scene(t, "UTF-16 as bytes", func(t *testing.T, h *host, dir string) {
+		path := put(t, dir, "a.log", savings(t, "x\r\n1\r\n")["utf-16be"])
+		h.open(path, asCSV+`,"follow":false,"encoding":"bytes"`).has("\x001\x00\r\x00")
+	})
+}
+
+func TestCopyWithCarriageReturnsIsNotBare(t *testing.T) {
+	l := newLayout(&Settings{Format: "csv", Header: true, Delimiter: ",", Encoding: "utf-8", LineEnd: "auto"})
+	for text, want := range map[string]bool{"id,x\n": true, "id,x\r\n": true, "id,x\r1,a\n": false} {
+		path := put(t, t.TempDir(), "a.log.1", text)
+		info, err := os.Stat(path)
+		must(t, err)
+		if got := l.isBare(rotation{path: path, seen: seenAs(info)}); got != want {
+			t.Errorf("%q is bare: %t", text, got)
+		}
+	}
 }
 
 func TestAppendingKeepsSettledLineEnds(t *testing.T) {

@@ -40,12 +40,15 @@ func (w *stretches) next() (s stretch) {
 	by := w.splitterAt(w.line)
 	for w.line++; !s.newline && !s.many() && len(w.rest) > 0; {
 		var r split.Record
-		if r, s.newline = w.piece(by); !r.Skip && len(r.Value) > 0 && !w.namesDelimiter(r) {
+		if r, s.newline = w.piece(by); !isBlank(r) && !w.namesDelimiter(r) {
 			s.pieces = append(s.pieces, bytes.Clone(r.Value))
 		}
 	}
 	return s
 }
+
+// isBlank includes NULs, which stand between CR and LF in UTF-16 that is read as bytes.
+func isBlank(r split.Record) bool { return r.Skip || len(bytes.Trim(r.Value, "\x00")) == 0 }
 
 func (w *stretches) nextNotBlank() stretch {
 	for {
