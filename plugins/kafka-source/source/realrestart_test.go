@@ -99,11 +99,11 @@ func underLoad(t *testing.T, b *broker, protocol, group string, replicas int16, 
 	defer w.stop()
 	b.poll("records in all partitions", func() bool { return len(w.ends()) == parts })
 	for i, f := range what {
-		untilCommittedPast(b, group, topic, parts, w.ends())
+		untilCommittedPast(b, group, topic, parts, w.ahead())
 		f(t)
 		t.Logf("%d of %d has happened", i+1, len(what))
 	}
-	untilCommittedPast(b, group, topic, parts, w.ends())
+	untilCommittedPast(b, group, topic, parts, w.ahead())
 	w.stop()
 	ends := w.ends()
 	untilCommittedPast(b, group, topic, parts, ends)
@@ -136,7 +136,7 @@ func untilCommittedPast(b *broker, group, topic string, parts int, want map[int3
 		select {
 		case <-time.After(50 * time.Millisecond):
 		case <-ctx.Done():
-			b.t.Fatalf("committed %v (%v), want %v, after 60 s", at, err, want)
+			b.t.Fatalf("committed %v (%v), want %v, after 180 s", at, err, want)
 		}
 	}
 }
@@ -201,4 +201,14 @@ func (w *writer) ends() map[int32]int64 {
 		out[p] = n
 	}
 	return out
+}
+
+// ahead is past a record in each partition that is not written yet. The next one
+// may be, without the writer having heard of it.
+func (w *writer) ahead() map[int32]int64 {
+	ends := w.ends()
+	for p := range ends {
+		ends[p] += 2
+	}
+	return ends
 }
