@@ -104,6 +104,8 @@ type Capabilities struct {
 	// CostlyCommits: each commit is a write at the source's server, and reading does
 	// not wait for it. The host then commits less often where that repeats no record.
 	CostlyCommits bool
+	// Drains: the Reader is a Drainer.
+	Drains bool
 
 	// Durable: a receipt means stable storage, surviving loss of power.
 	Durable bool

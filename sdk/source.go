@@ -35,6 +35,14 @@ type Reader interface {
 	Close(context.Context) error
 }
 
+// Drainer is a Reader whose input cannot be read again. It needs the capability Drains.
+type Drainer interface {
+	// Drain begins a graceful stop: it refuses new input, and returns once what
+	// has arrived is delivered. Credit and all other calls go on meanwhile. A host
+	// that runs out of time calls Close; an older one never calls Drain.
+	Drain(context.Context) error
+}
+
 // CreditGranter is a Reader that takes the host's credit. It is for the host
 // alone: the host's client of a plugin process implements it, authors of
 // sources do not. A source that runs in the host's own process has no such

@@ -115,7 +115,7 @@ func (p *Pipeline) loop(ctx context.Context) {
 		case <-tick.C:
 		case <-stop:
 			stop = nil
-			p.stop(nil)
+			p.requestStop()
 		}
 		p.advance()
 	}

@@ -1,6 +1,7 @@
 package pipeline
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -12,6 +13,8 @@ type shutdown struct {
 	onBegin func()
 	abandon context.CancelFunc // gives up on whatever is still closing
 
+	// since is where shutdown_timeout counts from. A source may be drained between then and begun.
+	since time.Time
 	begun bool
 	err   error // nil if the stop was requested
 	// drainBy is when waiting for batches ends. The remaining time is for closing
@@ -26,6 +29,9 @@ var ErrShutdownTimeout = errors.New("shutdown_timeout passed before everything i
 
 func (e *env) stopping() bool { return e.shutdown.begun }
 
+// leaving reports whether the pipeline is stopping, or draining its source to do so.
+func (e *env) leaving() bool { return !e.shutdown.since.IsZero() }
+
 // halting reports whether the pipeline is stopping because of an error.
 func (e *env) halting() bool { return e.shutdown.err != nil }
 
@@ -38,10 +44,11 @@ func (e *env) stop(err error) {
 	if s.begun {
 		return
 	}
-	total := e.cfg.ShutdownTimeout
-	drain := total - min(closeTimeout, total/4)
-	s.begun, s.drainBy, s.timer = true, time.Now().Add(drain), time.AfterFunc(total-e.cfg.gracePeriod(), s.abandon)
-	time.AfterFunc(drain, e.box.nudge)
+	s.begun, s.since = true, cmp.Or(s.since, time.Now())
+	end := s.since.Add(e.cfg.ShutdownTimeout)
+	s.drainBy = end.Add(-min(closeTimeout, e.cfg.ShutdownTimeout/4))
+	s.timer = time.AfterFunc(time.Until(end)-e.cfg.gracePeriod(), s.abandon)
+	time.AfterFunc(time.Until(s.drainBy), e.box.nudge)
 	e.log.Debug("stopping", "reason", err)
 	s.onBegin()
 }

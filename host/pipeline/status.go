@@ -101,7 +101,7 @@ func (p *Pipeline) Status() Status {
 // snapshot has each owner fill in its part of the status.
 func (p *Pipeline) snapshot() Status {
 	s := Status{Alarms: p.alarms, InFlight: p.health.budget.Frames(), Flow: p.health.status(), Secondaries: p.secondaries.status()}
-	s.Observed.Stopping = p.stopping()
+	s.Observed.Stopping = p.leaving()
 	p.in.report(&s, p.assigned.count() > 0)
 	p.assigned.report(&s, p.out.oldestTimestamps(p.assigned.runCount()))
 	p.out.report(&s)

@@ -8,7 +8,7 @@ import (
 )
 
 // Source is the plugin as a source. Open waits for a process that runs. Its
-// Reader is an sdk.CreditGranter.
+// Reader is an sdk.CreditGranter and an sdk.Drainer.
 func (s *Supervisor) Source() sdk.Source { return supervisedSource{supervised{s}} }
 
 type supervisedSource struct{ supervised }
@@ -67,6 +67,10 @@ func (r supervisedReader) Commit(ctx context.Context, marks []sdk.Mark) []error 
 
 func (r supervisedReader) Drop(ctx context.Context, runs []uint64) error {
 	return r.proc.explainCall(ctx, r.Reader.Drop(ctx, runs))
+}
+
+func (r supervisedReader) Drain(ctx context.Context) error {
+	return r.proc.explainCall(ctx, r.Reader.(sdk.Drainer).Drain(ctx))
 }
 
 // Close also kills the process if the source did not stop cleanly.

@@ -1453,6 +1453,8 @@ type Capabilities struct {
 	Bulk bool `protobuf:"varint,43,opt,name=bulk,proto3" json:"bulk,omitempty"`
 	// Of a source: each commit is a write at its server, and reading does not wait for it.
 	CostlyCommits bool `protobuf:"varint,45,opt,name=costly_commits,json=costlyCommits,proto3" json:"costly_commits,omitempty"`
+	// Of a source: it answers Drain.
+	Drains        bool `protobuf:"varint,46,opt,name=drains,proto3" json:"drains,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1714,6 +1716,13 @@ func (x *Capabilities) GetBulk() bool {
 func (x *Capabilities) GetCostlyCommits() bool {
 	if x != nil {
 		return x.CostlyCommits
+	}
+	return false
+}
+
+func (x *Capabilities) GetDrains() bool {
+	if x != nil {
+		return x.Drains
 	}
 	return false
 }
@@ -2603,6 +2612,7 @@ type SourceCommand struct {
 	//	*SourceCommand_Stop
 	//	*SourceCommand_Ping
 	//	*SourceCommand_Pong
+	//	*SourceCommand_Drain
 	Msg           isSourceCommand_Msg `protobuf_oneof:"msg"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2726,6 +2736,15 @@ func (x *SourceCommand) GetPong() *Pong {
 	return nil
 }
 
+func (x *SourceCommand) GetDrain() *Drain {
+	if x != nil {
+		if x, ok := x.Msg.(*SourceCommand_Drain); ok {
+			return x.Drain
+		}
+	}
+	return nil
+}
+
 type isSourceCommand_Msg interface {
 	isSourceCommand_Msg()
 }
@@ -2766,6 +2785,10 @@ type SourceCommand_Pong struct {
 	Pong *Pong `protobuf:"bytes,9,opt,name=pong,proto3,oneof"`
 }
 
+type SourceCommand_Drain struct {
+	Drain *Drain `protobuf:"bytes,10,opt,name=drain,proto3,oneof"`
+}
+
 func (*SourceCommand_Open) isSourceCommand_Msg() {}
 
 func (*SourceCommand_Credit) isSourceCommand_Msg() {}
@@ -2783,6 +2806,8 @@ func (*SourceCommand_Stop) isSourceCommand_Msg() {}
 func (*SourceCommand_Ping) isSourceCommand_Msg() {}
 
 func (*SourceCommand_Pong) isSourceCommand_Msg() {}
+
+func (*SourceCommand_Drain) isSourceCommand_Msg() {}
 
 // Source to host.
 type SourceEvent struct {
@@ -2805,6 +2830,7 @@ type SourceEvent struct {
 	//	*SourceEvent_Ping
 	//	*SourceEvent_Pong
 	//	*SourceEvent_Started
+	//	*SourceEvent_Drained
 	Msg           isSourceEvent_Msg `protobuf_oneof:"msg"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2991,6 +3017,15 @@ func (x *SourceEvent) GetStarted() *Started {
 	return nil
 }
 
+func (x *SourceEvent) GetDrained() *Drained {
+	if x != nil {
+		if x, ok := x.Msg.(*SourceEvent_Drained); ok {
+			return x.Drained
+		}
+	}
+	return nil
+}
+
 type isSourceEvent_Msg interface {
 	isSourceEvent_Msg()
 }
@@ -3059,6 +3094,10 @@ type SourceEvent_Started struct {
 	Started *Started `protobuf:"bytes,16,opt,name=started,proto3,oneof"`
 }
 
+type SourceEvent_Drained struct {
+	Drained *Drained `protobuf:"bytes,17,opt,name=drained,proto3,oneof"`
+}
+
 func (*SourceEvent_Opened) isSourceEvent_Msg() {}
 
 func (*SourceEvent_Batch) isSourceEvent_Msg() {}
@@ -3090,6 +3129,8 @@ func (*SourceEvent_Ping) isSourceEvent_Msg() {}
 func (*SourceEvent_Pong) isSourceEvent_Msg() {}
 
 func (*SourceEvent_Started) isSourceEvent_Msg() {}
+
+func (*SourceEvent_Drained) isSourceEvent_Msg() {}
 
 type OpenSource struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
@@ -4197,6 +4238,105 @@ func (x *Dropped) GetError() *Error {
 	return nil
 }
 
+// A stop is coming: take no new input, and deliver what has arrived. Only with
+// capability drains.
+type Drain struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Request       uint64                 `protobuf:"varint,1,opt,name=request,proto3" json:"request,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Drain) Reset() {
+	*x = Drain{}
+	mi := &file_twg_v1_twg_proto_msgTypes[43]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Drain) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Drain) ProtoMessage() {}
+
+func (x *Drain) ProtoReflect() protoreflect.Message {
+	mi := &file_twg_v1_twg_proto_msgTypes[43]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Drain.ProtoReflect.Descriptor instead.
+func (*Drain) Descriptor() ([]byte, []int) {
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{43}
+}
+
+func (x *Drain) GetRequest() uint64 {
+	if x != nil {
+		return x.Request
+	}
+	return 0
+}
+
+// Follows the last batch.
+type Drained struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Request       uint64                 `protobuf:"varint,1,opt,name=request,proto3" json:"request,omitempty"`
+	Error         *Error                 `protobuf:"bytes,2,opt,name=error,proto3" json:"error,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Drained) Reset() {
+	*x = Drained{}
+	mi := &file_twg_v1_twg_proto_msgTypes[44]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Drained) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Drained) ProtoMessage() {}
+
+func (x *Drained) ProtoReflect() protoreflect.Message {
+	mi := &file_twg_v1_twg_proto_msgTypes[44]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Drained.ProtoReflect.Descriptor instead.
+func (*Drained) Descriptor() ([]byte, []int) {
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{44}
+}
+
+func (x *Drained) GetRequest() uint64 {
+	if x != nil {
+		return x.Request
+	}
+	return 0
+}
+
+func (x *Drained) GetError() *Error {
+	if x != nil {
+		return x.Error
+	}
+	return nil
+}
+
 type Revoking struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Runs  []uint64               `protobuf:"varint,1,rep,packed,name=runs,proto3" json:"runs,omitempty"`
@@ -4208,7 +4348,7 @@ type Revoking struct {
 
 func (x *Revoking) Reset() {
 	*x = Revoking{}
-	mi := &file_twg_v1_twg_proto_msgTypes[43]
+	mi := &file_twg_v1_twg_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4220,7 +4360,7 @@ func (x *Revoking) String() string {
 func (*Revoking) ProtoMessage() {}
 
 func (x *Revoking) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[43]
+	mi := &file_twg_v1_twg_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4233,7 +4373,7 @@ func (x *Revoking) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoking.ProtoReflect.Descriptor instead.
 func (*Revoking) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{43}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Revoking) GetRuns() []uint64 {
@@ -4259,7 +4399,7 @@ type Lost struct {
 
 func (x *Lost) Reset() {
 	*x = Lost{}
-	mi := &file_twg_v1_twg_proto_msgTypes[44]
+	mi := &file_twg_v1_twg_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4271,7 +4411,7 @@ func (x *Lost) String() string {
 func (*Lost) ProtoMessage() {}
 
 func (x *Lost) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[44]
+	mi := &file_twg_v1_twg_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4284,7 +4424,7 @@ func (x *Lost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lost.ProtoReflect.Descriptor instead.
 func (*Lost) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{44}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Lost) GetRuns() []uint64 {
@@ -4308,7 +4448,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_twg_v1_twg_proto_msgTypes[45]
+	mi := &file_twg_v1_twg_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4320,7 +4460,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[45]
+	mi := &file_twg_v1_twg_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4333,7 +4473,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{45}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Gap) GetStream() *Stream {
@@ -4389,7 +4529,7 @@ type Lag struct {
 
 func (x *Lag) Reset() {
 	*x = Lag{}
-	mi := &file_twg_v1_twg_proto_msgTypes[46]
+	mi := &file_twg_v1_twg_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4401,7 +4541,7 @@ func (x *Lag) String() string {
 func (*Lag) ProtoMessage() {}
 
 func (x *Lag) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[46]
+	mi := &file_twg_v1_twg_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4414,7 +4554,7 @@ func (x *Lag) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lag.ProtoReflect.Descriptor instead.
 func (*Lag) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{46}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Lag) GetStreams() []*StreamEnd {
@@ -4441,7 +4581,7 @@ type TopicStates struct {
 
 func (x *TopicStates) Reset() {
 	*x = TopicStates{}
-	mi := &file_twg_v1_twg_proto_msgTypes[47]
+	mi := &file_twg_v1_twg_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4453,7 +4593,7 @@ func (x *TopicStates) String() string {
 func (*TopicStates) ProtoMessage() {}
 
 func (x *TopicStates) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[47]
+	mi := &file_twg_v1_twg_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4466,7 +4606,7 @@ func (x *TopicStates) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TopicStates.ProtoReflect.Descriptor instead.
 func (*TopicStates) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{47}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *TopicStates) GetTopics() []*TopicState {
@@ -4488,7 +4628,7 @@ type TopicState struct {
 
 func (x *TopicState) Reset() {
 	*x = TopicState{}
-	mi := &file_twg_v1_twg_proto_msgTypes[48]
+	mi := &file_twg_v1_twg_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4500,7 +4640,7 @@ func (x *TopicState) String() string {
 func (*TopicState) ProtoMessage() {}
 
 func (x *TopicState) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[48]
+	mi := &file_twg_v1_twg_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4513,7 +4653,7 @@ func (x *TopicState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TopicState.ProtoReflect.Descriptor instead.
 func (*TopicState) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{48}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *TopicState) GetTopic() []byte {
@@ -4549,7 +4689,7 @@ type StreamEnd struct {
 
 func (x *StreamEnd) Reset() {
 	*x = StreamEnd{}
-	mi := &file_twg_v1_twg_proto_msgTypes[49]
+	mi := &file_twg_v1_twg_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4561,7 +4701,7 @@ func (x *StreamEnd) String() string {
 func (*StreamEnd) ProtoMessage() {}
 
 func (x *StreamEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[49]
+	mi := &file_twg_v1_twg_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4574,7 +4714,7 @@ func (x *StreamEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamEnd.ProtoReflect.Descriptor instead.
 func (*StreamEnd) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{49}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *StreamEnd) GetStream() *Stream {
@@ -4614,7 +4754,7 @@ type Ended struct {
 
 func (x *Ended) Reset() {
 	*x = Ended{}
-	mi := &file_twg_v1_twg_proto_msgTypes[50]
+	mi := &file_twg_v1_twg_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4626,7 +4766,7 @@ func (x *Ended) String() string {
 func (*Ended) ProtoMessage() {}
 
 func (x *Ended) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[50]
+	mi := &file_twg_v1_twg_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4639,7 +4779,7 @@ func (x *Ended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ended.ProtoReflect.Descriptor instead.
 func (*Ended) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{50}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Ended) GetRuns() []uint64 {
@@ -4660,7 +4800,7 @@ type Stop struct {
 
 func (x *Stop) Reset() {
 	*x = Stop{}
-	mi := &file_twg_v1_twg_proto_msgTypes[51]
+	mi := &file_twg_v1_twg_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4672,7 +4812,7 @@ func (x *Stop) String() string {
 func (*Stop) ProtoMessage() {}
 
 func (x *Stop) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[51]
+	mi := &file_twg_v1_twg_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4685,7 +4825,7 @@ func (x *Stop) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stop.ProtoReflect.Descriptor instead.
 func (*Stop) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{51}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Stop) GetDeadlineMs() int64 {
@@ -4703,7 +4843,7 @@ type Stopped struct {
 
 func (x *Stopped) Reset() {
 	*x = Stopped{}
-	mi := &file_twg_v1_twg_proto_msgTypes[52]
+	mi := &file_twg_v1_twg_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4715,7 +4855,7 @@ func (x *Stopped) String() string {
 func (*Stopped) ProtoMessage() {}
 
 func (x *Stopped) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[52]
+	mi := &file_twg_v1_twg_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4728,7 +4868,7 @@ func (x *Stopped) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stopped.ProtoReflect.Descriptor instead.
 func (*Stopped) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{52}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{54}
 }
 
 // Host to sink.
@@ -4749,7 +4889,7 @@ type SinkCommand struct {
 
 func (x *SinkCommand) Reset() {
 	*x = SinkCommand{}
-	mi := &file_twg_v1_twg_proto_msgTypes[53]
+	mi := &file_twg_v1_twg_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4761,7 +4901,7 @@ func (x *SinkCommand) String() string {
 func (*SinkCommand) ProtoMessage() {}
 
 func (x *SinkCommand) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[53]
+	mi := &file_twg_v1_twg_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4774,7 +4914,7 @@ func (x *SinkCommand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SinkCommand.ProtoReflect.Descriptor instead.
 func (*SinkCommand) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{53}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *SinkCommand) GetMsg() isSinkCommand_Msg {
@@ -4898,7 +5038,7 @@ type SinkEvent struct {
 
 func (x *SinkEvent) Reset() {
 	*x = SinkEvent{}
-	mi := &file_twg_v1_twg_proto_msgTypes[54]
+	mi := &file_twg_v1_twg_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4910,7 +5050,7 @@ func (x *SinkEvent) String() string {
 func (*SinkEvent) ProtoMessage() {}
 
 func (x *SinkEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[54]
+	mi := &file_twg_v1_twg_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4923,7 +5063,7 @@ func (x *SinkEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SinkEvent.ProtoReflect.Descriptor instead.
 func (*SinkEvent) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{54}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *SinkEvent) GetMsg() isSinkEvent_Msg {
@@ -5072,7 +5212,7 @@ type OpenSink struct {
 
 func (x *OpenSink) Reset() {
 	*x = OpenSink{}
-	mi := &file_twg_v1_twg_proto_msgTypes[55]
+	mi := &file_twg_v1_twg_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5084,7 +5224,7 @@ func (x *OpenSink) String() string {
 func (*OpenSink) ProtoMessage() {}
 
 func (x *OpenSink) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[55]
+	mi := &file_twg_v1_twg_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5097,7 +5237,7 @@ func (x *OpenSink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenSink.ProtoReflect.Descriptor instead.
 func (*OpenSink) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{55}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *OpenSink) GetSession() uint64 {
@@ -5172,7 +5312,7 @@ type SinkBatch struct {
 
 func (x *SinkBatch) Reset() {
 	*x = SinkBatch{}
-	mi := &file_twg_v1_twg_proto_msgTypes[56]
+	mi := &file_twg_v1_twg_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5184,7 +5324,7 @@ func (x *SinkBatch) String() string {
 func (*SinkBatch) ProtoMessage() {}
 
 func (x *SinkBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[56]
+	mi := &file_twg_v1_twg_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5197,7 +5337,7 @@ func (x *SinkBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SinkBatch.ProtoReflect.Descriptor instead.
 func (*SinkBatch) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{56}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *SinkBatch) GetSession() uint64 {
@@ -5287,7 +5427,7 @@ type Typed struct {
 
 func (x *Typed) Reset() {
 	*x = Typed{}
-	mi := &file_twg_v1_twg_proto_msgTypes[57]
+	mi := &file_twg_v1_twg_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5299,7 +5439,7 @@ func (x *Typed) String() string {
 func (*Typed) ProtoMessage() {}
 
 func (x *Typed) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[57]
+	mi := &file_twg_v1_twg_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5312,7 +5452,7 @@ func (x *Typed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typed.ProtoReflect.Descriptor instead.
 func (*Typed) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{57}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Typed) GetTables() []*TableRows {
@@ -5354,7 +5494,7 @@ type TableRows struct {
 
 func (x *TableRows) Reset() {
 	*x = TableRows{}
-	mi := &file_twg_v1_twg_proto_msgTypes[58]
+	mi := &file_twg_v1_twg_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5366,7 +5506,7 @@ func (x *TableRows) String() string {
 func (*TableRows) ProtoMessage() {}
 
 func (x *TableRows) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[58]
+	mi := &file_twg_v1_twg_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5379,7 +5519,7 @@ func (x *TableRows) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TableRows.ProtoReflect.Descriptor instead.
 func (*TableRows) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{58}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *TableRows) GetContract() string {
@@ -5409,7 +5549,7 @@ type Refusal struct {
 
 func (x *Refusal) Reset() {
 	*x = Refusal{}
-	mi := &file_twg_v1_twg_proto_msgTypes[59]
+	mi := &file_twg_v1_twg_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5421,7 +5561,7 @@ func (x *Refusal) String() string {
 func (*Refusal) ProtoMessage() {}
 
 func (x *Refusal) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[59]
+	mi := &file_twg_v1_twg_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5434,7 +5574,7 @@ func (x *Refusal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Refusal.ProtoReflect.Descriptor instead.
 func (*Refusal) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{59}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Refusal) GetRow() uint32 {
@@ -5485,7 +5625,7 @@ type ReadTableRequest struct {
 
 func (x *ReadTableRequest) Reset() {
 	*x = ReadTableRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[60]
+	mi := &file_twg_v1_twg_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5497,7 +5637,7 @@ func (x *ReadTableRequest) String() string {
 func (*ReadTableRequest) ProtoMessage() {}
 
 func (x *ReadTableRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[60]
+	mi := &file_twg_v1_twg_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5510,7 +5650,7 @@ func (x *ReadTableRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadTableRequest.ProtoReflect.Descriptor instead.
 func (*ReadTableRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{60}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *ReadTableRequest) GetContract() string {
@@ -5551,7 +5691,7 @@ type TableValues struct {
 
 func (x *TableValues) Reset() {
 	*x = TableValues{}
-	mi := &file_twg_v1_twg_proto_msgTypes[61]
+	mi := &file_twg_v1_twg_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5563,7 +5703,7 @@ func (x *TableValues) String() string {
 func (*TableValues) ProtoMessage() {}
 
 func (x *TableValues) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[61]
+	mi := &file_twg_v1_twg_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5576,7 +5716,7 @@ func (x *TableValues) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TableValues.ProtoReflect.Descriptor instead.
 func (*TableValues) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{61}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *TableValues) GetValues() []string {
@@ -5601,7 +5741,7 @@ type ListRefusedRequest struct {
 
 func (x *ListRefusedRequest) Reset() {
 	*x = ListRefusedRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[62]
+	mi := &file_twg_v1_twg_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5613,7 +5753,7 @@ func (x *ListRefusedRequest) String() string {
 func (*ListRefusedRequest) ProtoMessage() {}
 
 func (x *ListRefusedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[62]
+	mi := &file_twg_v1_twg_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5626,7 +5766,7 @@ func (x *ListRefusedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRefusedRequest.ProtoReflect.Descriptor instead.
 func (*ListRefusedRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{62}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *ListRefusedRequest) GetId() []byte {
@@ -5688,7 +5828,7 @@ type RefusedRecord struct {
 
 func (x *RefusedRecord) Reset() {
 	*x = RefusedRecord{}
-	mi := &file_twg_v1_twg_proto_msgTypes[63]
+	mi := &file_twg_v1_twg_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5700,7 +5840,7 @@ func (x *RefusedRecord) String() string {
 func (*RefusedRecord) ProtoMessage() {}
 
 func (x *RefusedRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[63]
+	mi := &file_twg_v1_twg_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5713,7 +5853,7 @@ func (x *RefusedRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RefusedRecord.ProtoReflect.Descriptor instead.
 func (*RefusedRecord) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{63}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *RefusedRecord) GetId() []byte {
@@ -5782,7 +5922,7 @@ type RowRange struct {
 
 func (x *RowRange) Reset() {
 	*x = RowRange{}
-	mi := &file_twg_v1_twg_proto_msgTypes[64]
+	mi := &file_twg_v1_twg_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5794,7 +5934,7 @@ func (x *RowRange) String() string {
 func (*RowRange) ProtoMessage() {}
 
 func (x *RowRange) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[64]
+	mi := &file_twg_v1_twg_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5807,7 +5947,7 @@ func (x *RowRange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RowRange.ProtoReflect.Descriptor instead.
 func (*RowRange) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{64}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *RowRange) GetFrom() uint32 {
@@ -5833,7 +5973,7 @@ type Flush struct {
 
 func (x *Flush) Reset() {
 	*x = Flush{}
-	mi := &file_twg_v1_twg_proto_msgTypes[65]
+	mi := &file_twg_v1_twg_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5845,7 +5985,7 @@ func (x *Flush) String() string {
 func (*Flush) ProtoMessage() {}
 
 func (x *Flush) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[65]
+	mi := &file_twg_v1_twg_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5858,7 +5998,7 @@ func (x *Flush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Flush.ProtoReflect.Descriptor instead.
 func (*Flush) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{65}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Flush) GetSeq() uint64 {
@@ -5880,7 +6020,7 @@ type Flushed struct {
 
 func (x *Flushed) Reset() {
 	*x = Flushed{}
-	mi := &file_twg_v1_twg_proto_msgTypes[66]
+	mi := &file_twg_v1_twg_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5892,7 +6032,7 @@ func (x *Flushed) String() string {
 func (*Flushed) ProtoMessage() {}
 
 func (x *Flushed) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[66]
+	mi := &file_twg_v1_twg_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5905,7 +6045,7 @@ func (x *Flushed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Flushed.ProtoReflect.Descriptor instead.
 func (*Flushed) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{66}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Flushed) GetSession() uint64 {
@@ -5933,7 +6073,7 @@ type Receipt struct {
 
 func (x *Receipt) Reset() {
 	*x = Receipt{}
-	mi := &file_twg_v1_twg_proto_msgTypes[67]
+	mi := &file_twg_v1_twg_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5945,7 +6085,7 @@ func (x *Receipt) String() string {
 func (*Receipt) ProtoMessage() {}
 
 func (x *Receipt) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[67]
+	mi := &file_twg_v1_twg_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5958,7 +6098,7 @@ func (x *Receipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipt.ProtoReflect.Descriptor instead.
 func (*Receipt) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{67}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Receipt) GetSession() uint64 {
@@ -6001,7 +6141,7 @@ type Outcome struct {
 
 func (x *Outcome) Reset() {
 	*x = Outcome{}
-	mi := &file_twg_v1_twg_proto_msgTypes[68]
+	mi := &file_twg_v1_twg_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6013,7 +6153,7 @@ func (x *Outcome) String() string {
 func (*Outcome) ProtoMessage() {}
 
 func (x *Outcome) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[68]
+	mi := &file_twg_v1_twg_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6026,7 +6166,7 @@ func (x *Outcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outcome.ProtoReflect.Descriptor instead.
 func (*Outcome) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{68}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Outcome) GetSpan() uint32 {
@@ -6089,7 +6229,7 @@ type RejectedRow struct {
 
 func (x *RejectedRow) Reset() {
 	*x = RejectedRow{}
-	mi := &file_twg_v1_twg_proto_msgTypes[69]
+	mi := &file_twg_v1_twg_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6101,7 +6241,7 @@ func (x *RejectedRow) String() string {
 func (*RejectedRow) ProtoMessage() {}
 
 func (x *RejectedRow) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[69]
+	mi := &file_twg_v1_twg_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6114,7 +6254,7 @@ func (x *RejectedRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RejectedRow.ProtoReflect.Descriptor instead.
 func (*RejectedRow) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{69}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *RejectedRow) GetPosition() int64 {
@@ -6151,7 +6291,7 @@ type ReplayRequest struct {
 
 func (x *ReplayRequest) Reset() {
 	*x = ReplayRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[70]
+	mi := &file_twg_v1_twg_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6163,7 +6303,7 @@ func (x *ReplayRequest) String() string {
 func (*ReplayRequest) ProtoMessage() {}
 
 func (x *ReplayRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[70]
+	mi := &file_twg_v1_twg_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6176,7 +6316,7 @@ func (x *ReplayRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayRequest.ProtoReflect.Descriptor instead.
 func (*ReplayRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{70}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *ReplayRequest) GetStream() *Stream {
@@ -6226,7 +6366,7 @@ type ReplayWindowsRequest struct {
 
 func (x *ReplayWindowsRequest) Reset() {
 	*x = ReplayWindowsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[71]
+	mi := &file_twg_v1_twg_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6238,7 +6378,7 @@ func (x *ReplayWindowsRequest) String() string {
 func (*ReplayWindowsRequest) ProtoMessage() {}
 
 func (x *ReplayWindowsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[71]
+	mi := &file_twg_v1_twg_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6251,7 +6391,7 @@ func (x *ReplayWindowsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayWindowsRequest.ProtoReflect.Descriptor instead.
 func (*ReplayWindowsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{71}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *ReplayWindowsRequest) GetWindows() []*ReplayWindow {
@@ -6279,7 +6419,7 @@ type ReplayWindow struct {
 
 func (x *ReplayWindow) Reset() {
 	*x = ReplayWindow{}
-	mi := &file_twg_v1_twg_proto_msgTypes[72]
+	mi := &file_twg_v1_twg_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6291,7 +6431,7 @@ func (x *ReplayWindow) String() string {
 func (*ReplayWindow) ProtoMessage() {}
 
 func (x *ReplayWindow) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[72]
+	mi := &file_twg_v1_twg_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6304,7 +6444,7 @@ func (x *ReplayWindow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayWindow.ProtoReflect.Descriptor instead.
 func (*ReplayWindow) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{72}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *ReplayWindow) GetStream() *Stream {
@@ -6342,7 +6482,7 @@ type ReplayEvent struct {
 
 func (x *ReplayEvent) Reset() {
 	*x = ReplayEvent{}
-	mi := &file_twg_v1_twg_proto_msgTypes[73]
+	mi := &file_twg_v1_twg_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6354,7 +6494,7 @@ func (x *ReplayEvent) String() string {
 func (*ReplayEvent) ProtoMessage() {}
 
 func (x *ReplayEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[73]
+	mi := &file_twg_v1_twg_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6367,7 +6507,7 @@ func (x *ReplayEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayEvent.ProtoReflect.Descriptor instead.
 func (*ReplayEvent) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{73}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *ReplayEvent) GetMsg() isReplayEvent_Msg {
@@ -6438,7 +6578,7 @@ type ReplayBatch struct {
 
 func (x *ReplayBatch) Reset() {
 	*x = ReplayBatch{}
-	mi := &file_twg_v1_twg_proto_msgTypes[74]
+	mi := &file_twg_v1_twg_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6450,7 +6590,7 @@ func (x *ReplayBatch) String() string {
 func (*ReplayBatch) ProtoMessage() {}
 
 func (x *ReplayBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[74]
+	mi := &file_twg_v1_twg_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6463,7 +6603,7 @@ func (x *ReplayBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayBatch.ProtoReflect.Descriptor instead.
 func (*ReplayBatch) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{74}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *ReplayBatch) GetSpans() []*Span {
@@ -6504,7 +6644,7 @@ type ReplayDone struct {
 
 func (x *ReplayDone) Reset() {
 	*x = ReplayDone{}
-	mi := &file_twg_v1_twg_proto_msgTypes[75]
+	mi := &file_twg_v1_twg_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6516,7 +6656,7 @@ func (x *ReplayDone) String() string {
 func (*ReplayDone) ProtoMessage() {}
 
 func (x *ReplayDone) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[75]
+	mi := &file_twg_v1_twg_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6529,7 +6669,7 @@ func (x *ReplayDone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayDone.ProtoReflect.Descriptor instead.
 func (*ReplayDone) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{75}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *ReplayDone) GetRead() []*Span {
@@ -6549,7 +6689,7 @@ type AcquireRequest struct {
 
 func (x *AcquireRequest) Reset() {
 	*x = AcquireRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[76]
+	mi := &file_twg_v1_twg_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6561,7 +6701,7 @@ func (x *AcquireRequest) String() string {
 func (*AcquireRequest) ProtoMessage() {}
 
 func (x *AcquireRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[76]
+	mi := &file_twg_v1_twg_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6574,7 +6714,7 @@ func (x *AcquireRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AcquireRequest.ProtoReflect.Descriptor instead.
 func (*AcquireRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{76}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *AcquireRequest) GetOwner() string {
@@ -6600,7 +6740,7 @@ type AcquireResponse struct {
 
 func (x *AcquireResponse) Reset() {
 	*x = AcquireResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[77]
+	mi := &file_twg_v1_twg_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6612,7 +6752,7 @@ func (x *AcquireResponse) String() string {
 func (*AcquireResponse) ProtoMessage() {}
 
 func (x *AcquireResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[77]
+	mi := &file_twg_v1_twg_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6625,7 +6765,7 @@ func (x *AcquireResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AcquireResponse.ProtoReflect.Descriptor instead.
 func (*AcquireResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{77}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *AcquireResponse) GetStreams() []*AcquiredEpoch {
@@ -6646,7 +6786,7 @@ type AcquiredEpoch struct {
 
 func (x *AcquiredEpoch) Reset() {
 	*x = AcquiredEpoch{}
-	mi := &file_twg_v1_twg_proto_msgTypes[78]
+	mi := &file_twg_v1_twg_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6658,7 +6798,7 @@ func (x *AcquiredEpoch) String() string {
 func (*AcquiredEpoch) ProtoMessage() {}
 
 func (x *AcquiredEpoch) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[78]
+	mi := &file_twg_v1_twg_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6671,7 +6811,7 @@ func (x *AcquiredEpoch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AcquiredEpoch.ProtoReflect.Descriptor instead.
 func (*AcquiredEpoch) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{78}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *AcquiredEpoch) GetStream() *Stream {
@@ -6705,7 +6845,7 @@ type CoverageRequest struct {
 
 func (x *CoverageRequest) Reset() {
 	*x = CoverageRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[79]
+	mi := &file_twg_v1_twg_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6717,7 +6857,7 @@ func (x *CoverageRequest) String() string {
 func (*CoverageRequest) ProtoMessage() {}
 
 func (x *CoverageRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[79]
+	mi := &file_twg_v1_twg_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6730,7 +6870,7 @@ func (x *CoverageRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageRequest.ProtoReflect.Descriptor instead.
 func (*CoverageRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{79}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *CoverageRequest) GetLane() string {
@@ -6756,7 +6896,7 @@ type HeldRequest struct {
 
 func (x *HeldRequest) Reset() {
 	*x = HeldRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[80]
+	mi := &file_twg_v1_twg_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6768,7 +6908,7 @@ func (x *HeldRequest) String() string {
 func (*HeldRequest) ProtoMessage() {}
 
 func (x *HeldRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[80]
+	mi := &file_twg_v1_twg_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6781,7 +6921,7 @@ func (x *HeldRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeldRequest.ProtoReflect.Descriptor instead.
 func (*HeldRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{80}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *HeldRequest) GetStreams() []*Stream {
@@ -6800,7 +6940,7 @@ type CoverageResponse struct {
 
 func (x *CoverageResponse) Reset() {
 	*x = CoverageResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[81]
+	mi := &file_twg_v1_twg_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6812,7 +6952,7 @@ func (x *CoverageResponse) String() string {
 func (*CoverageResponse) ProtoMessage() {}
 
 func (x *CoverageResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[81]
+	mi := &file_twg_v1_twg_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6825,7 +6965,7 @@ func (x *CoverageResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageResponse.ProtoReflect.Descriptor instead.
 func (*CoverageResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{81}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *CoverageResponse) GetStreams() []*StreamCoverage {
@@ -6847,7 +6987,7 @@ type StreamCoverage struct {
 
 func (x *StreamCoverage) Reset() {
 	*x = StreamCoverage{}
-	mi := &file_twg_v1_twg_proto_msgTypes[82]
+	mi := &file_twg_v1_twg_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6859,7 +6999,7 @@ func (x *StreamCoverage) String() string {
 func (*StreamCoverage) ProtoMessage() {}
 
 func (x *StreamCoverage) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[82]
+	mi := &file_twg_v1_twg_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6872,7 +7012,7 @@ func (x *StreamCoverage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamCoverage.ProtoReflect.Descriptor instead.
 func (*StreamCoverage) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{82}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *StreamCoverage) GetStream() *Stream {
@@ -6912,7 +7052,7 @@ type CursorsRequest struct {
 
 func (x *CursorsRequest) Reset() {
 	*x = CursorsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[83]
+	mi := &file_twg_v1_twg_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6924,7 +7064,7 @@ func (x *CursorsRequest) String() string {
 func (*CursorsRequest) ProtoMessage() {}
 
 func (x *CursorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[83]
+	mi := &file_twg_v1_twg_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6937,7 +7077,7 @@ func (x *CursorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CursorsRequest.ProtoReflect.Descriptor instead.
 func (*CursorsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{83}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *CursorsRequest) GetStreams() []*Stream {
@@ -6956,7 +7096,7 @@ type CursorsResponse struct {
 
 func (x *CursorsResponse) Reset() {
 	*x = CursorsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[84]
+	mi := &file_twg_v1_twg_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6968,7 +7108,7 @@ func (x *CursorsResponse) String() string {
 func (*CursorsResponse) ProtoMessage() {}
 
 func (x *CursorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[84]
+	mi := &file_twg_v1_twg_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6981,7 +7121,7 @@ func (x *CursorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CursorsResponse.ProtoReflect.Descriptor instead.
 func (*CursorsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{84}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *CursorsResponse) GetCursors() []*Cursor {
@@ -7001,7 +7141,7 @@ type RecordRequest struct {
 
 func (x *RecordRequest) Reset() {
 	*x = RecordRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[85]
+	mi := &file_twg_v1_twg_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7013,7 +7153,7 @@ func (x *RecordRequest) String() string {
 func (*RecordRequest) ProtoMessage() {}
 
 func (x *RecordRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[85]
+	mi := &file_twg_v1_twg_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7026,7 +7166,7 @@ func (x *RecordRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordRequest.ProtoReflect.Descriptor instead.
 func (*RecordRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{85}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *RecordRequest) GetLane() string {
@@ -7061,7 +7201,7 @@ type CoverageRecord struct {
 
 func (x *CoverageRecord) Reset() {
 	*x = CoverageRecord{}
-	mi := &file_twg_v1_twg_proto_msgTypes[86]
+	mi := &file_twg_v1_twg_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7073,7 +7213,7 @@ func (x *CoverageRecord) String() string {
 func (*CoverageRecord) ProtoMessage() {}
 
 func (x *CoverageRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[86]
+	mi := &file_twg_v1_twg_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7086,7 +7226,7 @@ func (x *CoverageRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageRecord.ProtoReflect.Descriptor instead.
 func (*CoverageRecord) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{86}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *CoverageRecord) GetStream() *Stream {
@@ -7146,7 +7286,7 @@ type RecordResponse struct {
 
 func (x *RecordResponse) Reset() {
 	*x = RecordResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[87]
+	mi := &file_twg_v1_twg_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7158,7 +7298,7 @@ func (x *RecordResponse) String() string {
 func (*RecordResponse) ProtoMessage() {}
 
 func (x *RecordResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[87]
+	mi := &file_twg_v1_twg_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7171,7 +7311,7 @@ func (x *RecordResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordResponse.ProtoReflect.Descriptor instead.
 func (*RecordResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{87}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{89}
 }
 
 type FloorsRequest struct {
@@ -7184,7 +7324,7 @@ type FloorsRequest struct {
 
 func (x *FloorsRequest) Reset() {
 	*x = FloorsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[88]
+	mi := &file_twg_v1_twg_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7196,7 +7336,7 @@ func (x *FloorsRequest) String() string {
 func (*FloorsRequest) ProtoMessage() {}
 
 func (x *FloorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[88]
+	mi := &file_twg_v1_twg_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7209,7 +7349,7 @@ func (x *FloorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FloorsRequest.ProtoReflect.Descriptor instead.
 func (*FloorsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{88}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *FloorsRequest) GetLane() string {
@@ -7235,7 +7375,7 @@ type FloorsResponse struct {
 
 func (x *FloorsResponse) Reset() {
 	*x = FloorsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[89]
+	mi := &file_twg_v1_twg_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7247,7 +7387,7 @@ func (x *FloorsResponse) String() string {
 func (*FloorsResponse) ProtoMessage() {}
 
 func (x *FloorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[89]
+	mi := &file_twg_v1_twg_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7260,7 +7400,7 @@ func (x *FloorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FloorsResponse.ProtoReflect.Descriptor instead.
 func (*FloorsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{89}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *FloorsResponse) GetStreams() []*StreamFloors {
@@ -7281,7 +7421,7 @@ type StreamFloors struct {
 
 func (x *StreamFloors) Reset() {
 	*x = StreamFloors{}
-	mi := &file_twg_v1_twg_proto_msgTypes[90]
+	mi := &file_twg_v1_twg_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7293,7 +7433,7 @@ func (x *StreamFloors) String() string {
 func (*StreamFloors) ProtoMessage() {}
 
 func (x *StreamFloors) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[90]
+	mi := &file_twg_v1_twg_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7306,7 +7446,7 @@ func (x *StreamFloors) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamFloors.ProtoReflect.Descriptor instead.
 func (*StreamFloors) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{90}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *StreamFloors) GetStream() *Stream {
@@ -7352,7 +7492,7 @@ type RecoveryWindow struct {
 
 func (x *RecoveryWindow) Reset() {
 	*x = RecoveryWindow{}
-	mi := &file_twg_v1_twg_proto_msgTypes[91]
+	mi := &file_twg_v1_twg_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7364,7 +7504,7 @@ func (x *RecoveryWindow) String() string {
 func (*RecoveryWindow) ProtoMessage() {}
 
 func (x *RecoveryWindow) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[91]
+	mi := &file_twg_v1_twg_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7377,7 +7517,7 @@ func (x *RecoveryWindow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecoveryWindow.ProtoReflect.Descriptor instead.
 func (*RecoveryWindow) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{91}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *RecoveryWindow) GetId() uint64 {
@@ -7468,7 +7608,7 @@ type WindowsRequest struct {
 
 func (x *WindowsRequest) Reset() {
 	*x = WindowsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[92]
+	mi := &file_twg_v1_twg_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7480,7 +7620,7 @@ func (x *WindowsRequest) String() string {
 func (*WindowsRequest) ProtoMessage() {}
 
 func (x *WindowsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[92]
+	mi := &file_twg_v1_twg_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7493,7 +7633,7 @@ func (x *WindowsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WindowsRequest.ProtoReflect.Descriptor instead.
 func (*WindowsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{92}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *WindowsRequest) GetLane() string {
@@ -7519,7 +7659,7 @@ type WindowsResponse struct {
 
 func (x *WindowsResponse) Reset() {
 	*x = WindowsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[93]
+	mi := &file_twg_v1_twg_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7531,7 +7671,7 @@ func (x *WindowsResponse) String() string {
 func (*WindowsResponse) ProtoMessage() {}
 
 func (x *WindowsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[93]
+	mi := &file_twg_v1_twg_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7544,7 +7684,7 @@ func (x *WindowsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WindowsResponse.ProtoReflect.Descriptor instead.
 func (*WindowsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{93}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *WindowsResponse) GetWindows() []*RecoveryWindow {
@@ -7564,7 +7704,7 @@ type PlanWindowsRequest struct {
 
 func (x *PlanWindowsRequest) Reset() {
 	*x = PlanWindowsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[94]
+	mi := &file_twg_v1_twg_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7576,7 +7716,7 @@ func (x *PlanWindowsRequest) String() string {
 func (*PlanWindowsRequest) ProtoMessage() {}
 
 func (x *PlanWindowsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[94]
+	mi := &file_twg_v1_twg_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7589,7 +7729,7 @@ func (x *PlanWindowsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanWindowsRequest.ProtoReflect.Descriptor instead.
 func (*PlanWindowsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{94}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *PlanWindowsRequest) GetLane() string {
@@ -7616,7 +7756,7 @@ type PlanWindowsResponse struct {
 
 func (x *PlanWindowsResponse) Reset() {
 	*x = PlanWindowsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[95]
+	mi := &file_twg_v1_twg_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7628,7 +7768,7 @@ func (x *PlanWindowsResponse) String() string {
 func (*PlanWindowsResponse) ProtoMessage() {}
 
 func (x *PlanWindowsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[95]
+	mi := &file_twg_v1_twg_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7641,7 +7781,7 @@ func (x *PlanWindowsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanWindowsResponse.ProtoReflect.Descriptor instead.
 func (*PlanWindowsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{95}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *PlanWindowsResponse) GetInserted() []*RecoveryWindow {
@@ -7665,7 +7805,7 @@ type ClaimWindowRequest struct {
 
 func (x *ClaimWindowRequest) Reset() {
 	*x = ClaimWindowRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[96]
+	mi := &file_twg_v1_twg_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7677,7 +7817,7 @@ func (x *ClaimWindowRequest) String() string {
 func (*ClaimWindowRequest) ProtoMessage() {}
 
 func (x *ClaimWindowRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[96]
+	mi := &file_twg_v1_twg_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7690,7 +7830,7 @@ func (x *ClaimWindowRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimWindowRequest.ProtoReflect.Descriptor instead.
 func (*ClaimWindowRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{96}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *ClaimWindowRequest) GetLane() string {
@@ -7737,7 +7877,7 @@ type ClaimWindowResponse struct {
 
 func (x *ClaimWindowResponse) Reset() {
 	*x = ClaimWindowResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[97]
+	mi := &file_twg_v1_twg_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7749,7 +7889,7 @@ func (x *ClaimWindowResponse) String() string {
 func (*ClaimWindowResponse) ProtoMessage() {}
 
 func (x *ClaimWindowResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[97]
+	mi := &file_twg_v1_twg_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7762,7 +7902,7 @@ func (x *ClaimWindowResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimWindowResponse.ProtoReflect.Descriptor instead.
 func (*ClaimWindowResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{97}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *ClaimWindowResponse) GetWindow() *RecoveryWindow {
@@ -7783,7 +7923,7 @@ type RenewWindowRequest struct {
 
 func (x *RenewWindowRequest) Reset() {
 	*x = RenewWindowRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[98]
+	mi := &file_twg_v1_twg_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7795,7 +7935,7 @@ func (x *RenewWindowRequest) String() string {
 func (*RenewWindowRequest) ProtoMessage() {}
 
 func (x *RenewWindowRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[98]
+	mi := &file_twg_v1_twg_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7808,7 +7948,7 @@ func (x *RenewWindowRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewWindowRequest.ProtoReflect.Descriptor instead.
 func (*RenewWindowRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{98}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *RenewWindowRequest) GetId() uint64 {
@@ -7841,7 +7981,7 @@ type RenewWindowResponse struct {
 
 func (x *RenewWindowResponse) Reset() {
 	*x = RenewWindowResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[99]
+	mi := &file_twg_v1_twg_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7853,7 +7993,7 @@ func (x *RenewWindowResponse) String() string {
 func (*RenewWindowResponse) ProtoMessage() {}
 
 func (x *RenewWindowResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[99]
+	mi := &file_twg_v1_twg_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7866,7 +8006,7 @@ func (x *RenewWindowResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewWindowResponse.ProtoReflect.Descriptor instead.
 func (*RenewWindowResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{99}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *RenewWindowResponse) GetLeaseVersion() uint64 {
@@ -7892,7 +8032,7 @@ type CompleteWindowRequest struct {
 
 func (x *CompleteWindowRequest) Reset() {
 	*x = CompleteWindowRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[100]
+	mi := &file_twg_v1_twg_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7904,7 +8044,7 @@ func (x *CompleteWindowRequest) String() string {
 func (*CompleteWindowRequest) ProtoMessage() {}
 
 func (x *CompleteWindowRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[100]
+	mi := &file_twg_v1_twg_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7917,7 +8057,7 @@ func (x *CompleteWindowRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompleteWindowRequest.ProtoReflect.Descriptor instead.
 func (*CompleteWindowRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{100}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *CompleteWindowRequest) GetId() uint64 {
@@ -7963,7 +8103,7 @@ type CompleteWindowResponse struct {
 
 func (x *CompleteWindowResponse) Reset() {
 	*x = CompleteWindowResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[101]
+	mi := &file_twg_v1_twg_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7975,7 +8115,7 @@ func (x *CompleteWindowResponse) String() string {
 func (*CompleteWindowResponse) ProtoMessage() {}
 
 func (x *CompleteWindowResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[101]
+	mi := &file_twg_v1_twg_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7988,7 +8128,7 @@ func (x *CompleteWindowResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompleteWindowResponse.ProtoReflect.Descriptor instead.
 func (*CompleteWindowResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{101}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{103}
 }
 
 // Every claim has an id.
@@ -8001,7 +8141,7 @@ type ClaimWindowsRequest struct {
 
 func (x *ClaimWindowsRequest) Reset() {
 	*x = ClaimWindowsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[102]
+	mi := &file_twg_v1_twg_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8013,7 +8153,7 @@ func (x *ClaimWindowsRequest) String() string {
 func (*ClaimWindowsRequest) ProtoMessage() {}
 
 func (x *ClaimWindowsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[102]
+	mi := &file_twg_v1_twg_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8026,7 +8166,7 @@ func (x *ClaimWindowsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimWindowsRequest.ProtoReflect.Descriptor instead.
 func (*ClaimWindowsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{102}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *ClaimWindowsRequest) GetClaims() []*ClaimWindowRequest {
@@ -8045,7 +8185,7 @@ type ClaimWindowsResponse struct {
 
 func (x *ClaimWindowsResponse) Reset() {
 	*x = ClaimWindowsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[103]
+	mi := &file_twg_v1_twg_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8057,7 +8197,7 @@ func (x *ClaimWindowsResponse) String() string {
 func (*ClaimWindowsResponse) ProtoMessage() {}
 
 func (x *ClaimWindowsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[103]
+	mi := &file_twg_v1_twg_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8070,7 +8210,7 @@ func (x *ClaimWindowsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimWindowsResponse.ProtoReflect.Descriptor instead.
 func (*ClaimWindowsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{103}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *ClaimWindowsResponse) GetWindows() []*RecoveryWindow {
@@ -8091,7 +8231,7 @@ type RenewWindowsRequest struct {
 
 func (x *RenewWindowsRequest) Reset() {
 	*x = RenewWindowsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[104]
+	mi := &file_twg_v1_twg_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8103,7 +8243,7 @@ func (x *RenewWindowsRequest) String() string {
 func (*RenewWindowsRequest) ProtoMessage() {}
 
 func (x *RenewWindowsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[104]
+	mi := &file_twg_v1_twg_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8116,7 +8256,7 @@ func (x *RenewWindowsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewWindowsRequest.ProtoReflect.Descriptor instead.
 func (*RenewWindowsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{104}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *RenewWindowsRequest) GetLeases() []*WindowLease {
@@ -8143,7 +8283,7 @@ type WindowLease struct {
 
 func (x *WindowLease) Reset() {
 	*x = WindowLease{}
-	mi := &file_twg_v1_twg_proto_msgTypes[105]
+	mi := &file_twg_v1_twg_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8155,7 +8295,7 @@ func (x *WindowLease) String() string {
 func (*WindowLease) ProtoMessage() {}
 
 func (x *WindowLease) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[105]
+	mi := &file_twg_v1_twg_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8168,7 +8308,7 @@ func (x *WindowLease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WindowLease.ProtoReflect.Descriptor instead.
 func (*WindowLease) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{105}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *WindowLease) GetId() uint64 {
@@ -8193,7 +8333,7 @@ type RenewWindowsResponse struct {
 
 func (x *RenewWindowsResponse) Reset() {
 	*x = RenewWindowsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[106]
+	mi := &file_twg_v1_twg_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8205,7 +8345,7 @@ func (x *RenewWindowsResponse) String() string {
 func (*RenewWindowsResponse) ProtoMessage() {}
 
 func (x *RenewWindowsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[106]
+	mi := &file_twg_v1_twg_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8218,7 +8358,7 @@ func (x *RenewWindowsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewWindowsResponse.ProtoReflect.Descriptor instead.
 func (*RenewWindowsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{106}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{108}
 }
 
 // Completions that are fenced are passed over. After an error, any of the others
@@ -8232,7 +8372,7 @@ type CompleteWindowsRequest struct {
 
 func (x *CompleteWindowsRequest) Reset() {
 	*x = CompleteWindowsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[107]
+	mi := &file_twg_v1_twg_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8244,7 +8384,7 @@ func (x *CompleteWindowsRequest) String() string {
 func (*CompleteWindowsRequest) ProtoMessage() {}
 
 func (x *CompleteWindowsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[107]
+	mi := &file_twg_v1_twg_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8257,7 +8397,7 @@ func (x *CompleteWindowsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompleteWindowsRequest.ProtoReflect.Descriptor instead.
 func (*CompleteWindowsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{107}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *CompleteWindowsRequest) GetCompletions() []*CompleteWindowRequest {
@@ -8280,7 +8420,7 @@ type StreamsRequest struct {
 
 func (x *StreamsRequest) Reset() {
 	*x = StreamsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[108]
+	mi := &file_twg_v1_twg_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8292,7 +8432,7 @@ func (x *StreamsRequest) String() string {
 func (*StreamsRequest) ProtoMessage() {}
 
 func (x *StreamsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[108]
+	mi := &file_twg_v1_twg_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8305,7 +8445,7 @@ func (x *StreamsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamsRequest.ProtoReflect.Descriptor instead.
 func (*StreamsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{108}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *StreamsRequest) GetLacking() string {
@@ -8340,7 +8480,7 @@ type StreamsResponse struct {
 
 func (x *StreamsResponse) Reset() {
 	*x = StreamsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[109]
+	mi := &file_twg_v1_twg_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8352,7 +8492,7 @@ func (x *StreamsResponse) String() string {
 func (*StreamsResponse) ProtoMessage() {}
 
 func (x *StreamsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[109]
+	mi := &file_twg_v1_twg_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8365,7 +8505,7 @@ func (x *StreamsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamsResponse.ProtoReflect.Descriptor instead.
 func (*StreamsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{109}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *StreamsResponse) GetStreams() []*Stream {
@@ -8395,7 +8535,7 @@ type PruneRequest struct {
 
 func (x *PruneRequest) Reset() {
 	*x = PruneRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[110]
+	mi := &file_twg_v1_twg_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8407,7 +8547,7 @@ func (x *PruneRequest) String() string {
 func (*PruneRequest) ProtoMessage() {}
 
 func (x *PruneRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[110]
+	mi := &file_twg_v1_twg_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8420,7 +8560,7 @@ func (x *PruneRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PruneRequest.ProtoReflect.Descriptor instead.
 func (*PruneRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{110}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *PruneRequest) GetStreams() []*PruneStream {
@@ -8451,7 +8591,7 @@ type PruneStream struct {
 
 func (x *PruneStream) Reset() {
 	*x = PruneStream{}
-	mi := &file_twg_v1_twg_proto_msgTypes[111]
+	mi := &file_twg_v1_twg_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8463,7 +8603,7 @@ func (x *PruneStream) String() string {
 func (*PruneStream) ProtoMessage() {}
 
 func (x *PruneStream) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[111]
+	mi := &file_twg_v1_twg_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8476,7 +8616,7 @@ func (x *PruneStream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PruneStream.ProtoReflect.Descriptor instead.
 func (*PruneStream) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{111}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *PruneStream) GetStream() *Stream {
@@ -8509,7 +8649,7 @@ type PruneResponse struct {
 
 func (x *PruneResponse) Reset() {
 	*x = PruneResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[112]
+	mi := &file_twg_v1_twg_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8521,7 +8661,7 @@ func (x *PruneResponse) String() string {
 func (*PruneResponse) ProtoMessage() {}
 
 func (x *PruneResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[112]
+	mi := &file_twg_v1_twg_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8534,7 +8674,7 @@ func (x *PruneResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PruneResponse.ProtoReflect.Descriptor instead.
 func (*PruneResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{112}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *PruneResponse) GetStreams() []*PrunedStream {
@@ -8555,7 +8695,7 @@ type PrunedStream struct {
 
 func (x *PrunedStream) Reset() {
 	*x = PrunedStream{}
-	mi := &file_twg_v1_twg_proto_msgTypes[113]
+	mi := &file_twg_v1_twg_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8567,7 +8707,7 @@ func (x *PrunedStream) String() string {
 func (*PrunedStream) ProtoMessage() {}
 
 func (x *PrunedStream) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[113]
+	mi := &file_twg_v1_twg_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8580,7 +8720,7 @@ func (x *PrunedStream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrunedStream.ProtoReflect.Descriptor instead.
 func (*PrunedStream) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{113}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *PrunedStream) GetStream() *Stream {
@@ -8656,7 +8796,7 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x11ConfigureResponse\x128\n" +
 	"\fcapabilities\x18\x01 \x01(\v2\x14.twg.v1.CapabilitiesR\fcapabilities\x124\n" +
 	"\vdiagnostics\x18\x02 \x03(\v2\x12.twg.v1.DiagnosticR\vdiagnostics\x12\x1a\n" +
-	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\xd9\b\n" +
+	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\xf1\b\n" +
 	"\fCapabilities\x122\n" +
 	"\bposition\x18\x01 \x01(\x0e2\x16.twg.v1.PositionRegimeR\bposition\x12&\n" +
 	"\x06origin\x18\x02 \x01(\x0e2\x0e.twg.v1.OriginR\x06origin\x12\x18\n" +
@@ -8699,7 +8839,8 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\vkeeps_start\x18* \x01(\bR\n" +
 	"keepsStart\x12\x12\n" +
 	"\x04bulk\x18+ \x01(\bR\x04bulk\x12%\n" +
-	"\x0ecostly_commits\x18- \x01(\bR\rcostlyCommits\"=\n" +
+	"\x0ecostly_commits\x18- \x01(\bR\rcostlyCommits\x12\x16\n" +
+	"\x06drains\x18. \x01(\bR\x06drains\"=\n" +
 	"\n" +
 	"AnswerTime\x12\x15\n" +
 	"\x06max_ms\x18\x01 \x01(\x03R\x05maxMs\x12\x18\n" +
@@ -8768,7 +8909,7 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x04Pong\x12\x14\n" +
 	"\x05nonce\x18\x01 \x01(\x04R\x05nonce\x12\x1d\n" +
 	"\n" +
-	"oldest_seq\x18\x02 \x01(\x04R\toldestSeq\"\xf8\x02\n" +
+	"oldest_seq\x18\x02 \x01(\x04R\toldestSeq\"\x9f\x03\n" +
 	"\rSourceCommand\x12(\n" +
 	"\x04open\x18\x01 \x01(\v2\x12.twg.v1.OpenSourceH\x00R\x04open\x12(\n" +
 	"\x06credit\x18\x02 \x01(\v2\x0e.twg.v1.CreditH\x00R\x06credit\x12%\n" +
@@ -8778,8 +8919,10 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\aresolve\x18\x06 \x01(\v2\x0f.twg.v1.ResolveH\x00R\aresolve\x12\"\n" +
 	"\x04stop\x18\a \x01(\v2\f.twg.v1.StopH\x00R\x04stop\x12\"\n" +
 	"\x04ping\x18\b \x01(\v2\f.twg.v1.PingH\x00R\x04ping\x12\"\n" +
-	"\x04pong\x18\t \x01(\v2\f.twg.v1.PongH\x00R\x04pongB\x05\n" +
-	"\x03msg\"\xb1\x05\n" +
+	"\x04pong\x18\t \x01(\v2\f.twg.v1.PongH\x00R\x04pong\x12%\n" +
+	"\x05drain\x18\n" +
+	" \x01(\v2\r.twg.v1.DrainH\x00R\x05drainB\x05\n" +
+	"\x03msg\"\xde\x05\n" +
 	"\vSourceEvent\x12(\n" +
 	"\x06opened\x18\x01 \x01(\v2\x0e.twg.v1.OpenedH\x00R\x06opened\x12+\n" +
 	"\x05batch\x18\x02 \x01(\v2\x13.twg.v1.SourceBatchH\x00R\x05batch\x12.\n" +
@@ -8797,7 +8940,8 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\astopped\x18\r \x01(\v2\x0f.twg.v1.StoppedH\x00R\astopped\x12\"\n" +
 	"\x04ping\x18\x0e \x01(\v2\f.twg.v1.PingH\x00R\x04ping\x12\"\n" +
 	"\x04pong\x18\x0f \x01(\v2\f.twg.v1.PongH\x00R\x04pong\x12+\n" +
-	"\astarted\x18\x10 \x01(\v2\x0f.twg.v1.StartedH\x00R\astartedB\x05\n" +
+	"\astarted\x18\x10 \x01(\v2\x0f.twg.v1.StartedH\x00R\astarted\x12+\n" +
+	"\adrained\x18\x11 \x01(\v2\x0f.twg.v1.DrainedH\x00R\adrainedB\x05\n" +
 	"\x03msg\"h\n" +
 	"\n" +
 	"OpenSource\x12&\n" +
@@ -8869,6 +9013,11 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\arequest\x18\x01 \x01(\x04R\arequest\x12\x12\n" +
 	"\x04runs\x18\x02 \x03(\x04R\x04runs\"H\n" +
 	"\aDropped\x12\x18\n" +
+	"\arequest\x18\x01 \x01(\x04R\arequest\x12#\n" +
+	"\x05error\x18\x02 \x01(\v2\r.twg.v1.ErrorR\x05error\"!\n" +
+	"\x05Drain\x12\x18\n" +
+	"\arequest\x18\x01 \x01(\x04R\arequest\"H\n" +
+	"\aDrained\x12\x18\n" +
 	"\arequest\x18\x01 \x01(\x04R\arequest\x12#\n" +
 	"\x05error\x18\x02 \x01(\v2\r.twg.v1.ErrorR\x05error\"?\n" +
 	"\bRevoking\x12\x12\n" +
@@ -9272,7 +9421,7 @@ func file_twg_v1_twg_proto_rawDescGZIP() []byte {
 }
 
 var file_twg_v1_twg_proto_enumTypes = make([]protoimpl.EnumInfo, 14)
-var file_twg_v1_twg_proto_msgTypes = make([]protoimpl.MessageInfo, 114)
+var file_twg_v1_twg_proto_msgTypes = make([]protoimpl.MessageInfo, 116)
 var file_twg_v1_twg_proto_goTypes = []any{
 	(PluginKind)(0),                // 0: twg.v1.PluginKind
 	(PositionRegime)(0),            // 1: twg.v1.PositionRegime
@@ -9331,77 +9480,79 @@ var file_twg_v1_twg_proto_goTypes = []any{
 	(*CommittedMark)(nil),          // 54: twg.v1.CommittedMark
 	(*Drop)(nil),                   // 55: twg.v1.Drop
 	(*Dropped)(nil),                // 56: twg.v1.Dropped
-	(*Revoking)(nil),               // 57: twg.v1.Revoking
-	(*Lost)(nil),                   // 58: twg.v1.Lost
-	(*Gap)(nil),                    // 59: twg.v1.Gap
-	(*Lag)(nil),                    // 60: twg.v1.Lag
-	(*TopicStates)(nil),            // 61: twg.v1.TopicStates
-	(*TopicState)(nil),             // 62: twg.v1.TopicState
-	(*StreamEnd)(nil),              // 63: twg.v1.StreamEnd
-	(*Ended)(nil),                  // 64: twg.v1.Ended
-	(*Stop)(nil),                   // 65: twg.v1.Stop
-	(*Stopped)(nil),                // 66: twg.v1.Stopped
-	(*SinkCommand)(nil),            // 67: twg.v1.SinkCommand
-	(*SinkEvent)(nil),              // 68: twg.v1.SinkEvent
-	(*OpenSink)(nil),               // 69: twg.v1.OpenSink
-	(*SinkBatch)(nil),              // 70: twg.v1.SinkBatch
-	(*Typed)(nil),                  // 71: twg.v1.Typed
-	(*TableRows)(nil),              // 72: twg.v1.TableRows
-	(*Refusal)(nil),                // 73: twg.v1.Refusal
-	(*ReadTableRequest)(nil),       // 74: twg.v1.ReadTableRequest
-	(*TableValues)(nil),            // 75: twg.v1.TableValues
-	(*ListRefusedRequest)(nil),     // 76: twg.v1.ListRefusedRequest
-	(*RefusedRecord)(nil),          // 77: twg.v1.RefusedRecord
-	(*RowRange)(nil),               // 78: twg.v1.RowRange
-	(*Flush)(nil),                  // 79: twg.v1.Flush
-	(*Flushed)(nil),                // 80: twg.v1.Flushed
-	(*Receipt)(nil),                // 81: twg.v1.Receipt
-	(*Outcome)(nil),                // 82: twg.v1.Outcome
-	(*RejectedRow)(nil),            // 83: twg.v1.RejectedRow
-	(*ReplayRequest)(nil),          // 84: twg.v1.ReplayRequest
-	(*ReplayWindowsRequest)(nil),   // 85: twg.v1.ReplayWindowsRequest
-	(*ReplayWindow)(nil),           // 86: twg.v1.ReplayWindow
-	(*ReplayEvent)(nil),            // 87: twg.v1.ReplayEvent
-	(*ReplayBatch)(nil),            // 88: twg.v1.ReplayBatch
-	(*ReplayDone)(nil),             // 89: twg.v1.ReplayDone
-	(*AcquireRequest)(nil),         // 90: twg.v1.AcquireRequest
-	(*AcquireResponse)(nil),        // 91: twg.v1.AcquireResponse
-	(*AcquiredEpoch)(nil),          // 92: twg.v1.AcquiredEpoch
-	(*CoverageRequest)(nil),        // 93: twg.v1.CoverageRequest
-	(*HeldRequest)(nil),            // 94: twg.v1.HeldRequest
-	(*CoverageResponse)(nil),       // 95: twg.v1.CoverageResponse
-	(*StreamCoverage)(nil),         // 96: twg.v1.StreamCoverage
-	(*CursorsRequest)(nil),         // 97: twg.v1.CursorsRequest
-	(*CursorsResponse)(nil),        // 98: twg.v1.CursorsResponse
-	(*RecordRequest)(nil),          // 99: twg.v1.RecordRequest
-	(*CoverageRecord)(nil),         // 100: twg.v1.CoverageRecord
-	(*RecordResponse)(nil),         // 101: twg.v1.RecordResponse
-	(*FloorsRequest)(nil),          // 102: twg.v1.FloorsRequest
-	(*FloorsResponse)(nil),         // 103: twg.v1.FloorsResponse
-	(*StreamFloors)(nil),           // 104: twg.v1.StreamFloors
-	(*RecoveryWindow)(nil),         // 105: twg.v1.RecoveryWindow
-	(*WindowsRequest)(nil),         // 106: twg.v1.WindowsRequest
-	(*WindowsResponse)(nil),        // 107: twg.v1.WindowsResponse
-	(*PlanWindowsRequest)(nil),     // 108: twg.v1.PlanWindowsRequest
-	(*PlanWindowsResponse)(nil),    // 109: twg.v1.PlanWindowsResponse
-	(*ClaimWindowRequest)(nil),     // 110: twg.v1.ClaimWindowRequest
-	(*ClaimWindowResponse)(nil),    // 111: twg.v1.ClaimWindowResponse
-	(*RenewWindowRequest)(nil),     // 112: twg.v1.RenewWindowRequest
-	(*RenewWindowResponse)(nil),    // 113: twg.v1.RenewWindowResponse
-	(*CompleteWindowRequest)(nil),  // 114: twg.v1.CompleteWindowRequest
-	(*CompleteWindowResponse)(nil), // 115: twg.v1.CompleteWindowResponse
-	(*ClaimWindowsRequest)(nil),    // 116: twg.v1.ClaimWindowsRequest
-	(*ClaimWindowsResponse)(nil),   // 117: twg.v1.ClaimWindowsResponse
-	(*RenewWindowsRequest)(nil),    // 118: twg.v1.RenewWindowsRequest
-	(*WindowLease)(nil),            // 119: twg.v1.WindowLease
-	(*RenewWindowsResponse)(nil),   // 120: twg.v1.RenewWindowsResponse
-	(*CompleteWindowsRequest)(nil), // 121: twg.v1.CompleteWindowsRequest
-	(*StreamsRequest)(nil),         // 122: twg.v1.StreamsRequest
-	(*StreamsResponse)(nil),        // 123: twg.v1.StreamsResponse
-	(*PruneRequest)(nil),           // 124: twg.v1.PruneRequest
-	(*PruneStream)(nil),            // 125: twg.v1.PruneStream
-	(*PruneResponse)(nil),          // 126: twg.v1.PruneResponse
-	(*PrunedStream)(nil),           // 127: twg.v1.PrunedStream
+	(*Drain)(nil),                  // 57: twg.v1.Drain
+	(*Drained)(nil),                // 58: twg.v1.Drained
+	(*Revoking)(nil),               // 59: twg.v1.Revoking
+	(*Lost)(nil),                   // 60: twg.v1.Lost
+	(*Gap)(nil),                    // 61: twg.v1.Gap
+	(*Lag)(nil),                    // 62: twg.v1.Lag
+	(*TopicStates)(nil),            // 63: twg.v1.TopicStates
+	(*TopicState)(nil),             // 64: twg.v1.TopicState
+	(*StreamEnd)(nil),              // 65: twg.v1.StreamEnd
+	(*Ended)(nil),                  // 66: twg.v1.Ended
+	(*Stop)(nil),                   // 67: twg.v1.Stop
+	(*Stopped)(nil),                // 68: twg.v1.Stopped
+	(*SinkCommand)(nil),            // 69: twg.v1.SinkCommand
+	(*SinkEvent)(nil),              // 70: twg.v1.SinkEvent
+	(*OpenSink)(nil),               // 71: twg.v1.OpenSink
+	(*SinkBatch)(nil),              // 72: twg.v1.SinkBatch
+	(*Typed)(nil),                  // 73: twg.v1.Typed
+	(*TableRows)(nil),              // 74: twg.v1.TableRows
+	(*Refusal)(nil),                // 75: twg.v1.Refusal
+	(*ReadTableRequest)(nil),       // 76: twg.v1.ReadTableRequest
+	(*TableValues)(nil),            // 77: twg.v1.TableValues
+	(*ListRefusedRequest)(nil),     // 78: twg.v1.ListRefusedRequest
+	(*RefusedRecord)(nil),          // 79: twg.v1.RefusedRecord
+	(*RowRange)(nil),               // 80: twg.v1.RowRange
+	(*Flush)(nil),                  // 81: twg.v1.Flush
+	(*Flushed)(nil),                // 82: twg.v1.Flushed
+	(*Receipt)(nil),                // 83: twg.v1.Receipt
+	(*Outcome)(nil),                // 84: twg.v1.Outcome
+	(*RejectedRow)(nil),            // 85: twg.v1.RejectedRow
+	(*ReplayRequest)(nil),          // 86: twg.v1.ReplayRequest
+	(*ReplayWindowsRequest)(nil),   // 87: twg.v1.ReplayWindowsRequest
+	(*ReplayWindow)(nil),           // 88: twg.v1.ReplayWindow
+	(*ReplayEvent)(nil),            // 89: twg.v1.ReplayEvent
+	(*ReplayBatch)(nil),            // 90: twg.v1.ReplayBatch
+	(*ReplayDone)(nil),             // 91: twg.v1.ReplayDone
+	(*AcquireRequest)(nil),         // 92: twg.v1.AcquireRequest
+	(*AcquireResponse)(nil),        // 93: twg.v1.AcquireResponse
+	(*AcquiredEpoch)(nil),          // 94: twg.v1.AcquiredEpoch
+	(*CoverageRequest)(nil),        // 95: twg.v1.CoverageRequest
+	(*HeldRequest)(nil),            // 96: twg.v1.HeldRequest
+	(*CoverageResponse)(nil),       // 97: twg.v1.CoverageResponse
+	(*StreamCoverage)(nil),         // 98: twg.v1.StreamCoverage
+	(*CursorsRequest)(nil),         // 99: twg.v1.CursorsRequest
+	(*CursorsResponse)(nil),        // 100: twg.v1.CursorsResponse
+	(*RecordRequest)(nil),          // 101: twg.v1.RecordRequest
+	(*CoverageRecord)(nil),         // 102: twg.v1.CoverageRecord
+	(*RecordResponse)(nil),         // 103: twg.v1.RecordResponse
+	(*FloorsRequest)(nil),          // 104: twg.v1.FloorsRequest
+	(*FloorsResponse)(nil),         // 105: twg.v1.FloorsResponse
+	(*StreamFloors)(nil),           // 106: twg.v1.StreamFloors
+	(*RecoveryWindow)(nil),         // 107: twg.v1.RecoveryWindow
+	(*WindowsRequest)(nil),         // 108: twg.v1.WindowsRequest
+	(*WindowsResponse)(nil),        // 109: twg.v1.WindowsResponse
+	(*PlanWindowsRequest)(nil),     // 110: twg.v1.PlanWindowsRequest
+	(*PlanWindowsResponse)(nil),    // 111: twg.v1.PlanWindowsResponse
+	(*ClaimWindowRequest)(nil),     // 112: twg.v1.ClaimWindowRequest
+	(*ClaimWindowResponse)(nil),    // 113: twg.v1.ClaimWindowResponse
+	(*RenewWindowRequest)(nil),     // 114: twg.v1.RenewWindowRequest
+	(*RenewWindowResponse)(nil),    // 115: twg.v1.RenewWindowResponse
+	(*CompleteWindowRequest)(nil),  // 116: twg.v1.CompleteWindowRequest
+	(*CompleteWindowResponse)(nil), // 117: twg.v1.CompleteWindowResponse
+	(*ClaimWindowsRequest)(nil),    // 118: twg.v1.ClaimWindowsRequest
+	(*ClaimWindowsResponse)(nil),   // 119: twg.v1.ClaimWindowsResponse
+	(*RenewWindowsRequest)(nil),    // 120: twg.v1.RenewWindowsRequest
+	(*WindowLease)(nil),            // 121: twg.v1.WindowLease
+	(*RenewWindowsResponse)(nil),   // 122: twg.v1.RenewWindowsResponse
+	(*CompleteWindowsRequest)(nil), // 123: twg.v1.CompleteWindowsRequest
+	(*StreamsRequest)(nil),         // 124: twg.v1.StreamsRequest
+	(*StreamsResponse)(nil),        // 125: twg.v1.StreamsResponse
+	(*PruneRequest)(nil),           // 126: twg.v1.PruneRequest
+	(*PruneStream)(nil),            // 127: twg.v1.PruneStream
+	(*PruneResponse)(nil),          // 128: twg.v1.PruneResponse
+	(*PrunedStream)(nil),           // 129: twg.v1.PrunedStream
 }
 var file_twg_v1_twg_proto_depIdxs = []int32{
 	0,   // 0: twg.v1.DescribeResponse.kind:type_name -> twg.v1.PluginKind
@@ -9430,188 +9581,191 @@ var file_twg_v1_twg_proto_depIdxs = []int32{
 	51,  // 23: twg.v1.SourceCommand.commit:type_name -> twg.v1.Commit
 	55,  // 24: twg.v1.SourceCommand.drop:type_name -> twg.v1.Drop
 	44,  // 25: twg.v1.SourceCommand.resolve:type_name -> twg.v1.Resolve
-	65,  // 26: twg.v1.SourceCommand.stop:type_name -> twg.v1.Stop
+	67,  // 26: twg.v1.SourceCommand.stop:type_name -> twg.v1.Stop
 	34,  // 27: twg.v1.SourceCommand.ping:type_name -> twg.v1.Ping
 	35,  // 28: twg.v1.SourceCommand.pong:type_name -> twg.v1.Pong
-	39,  // 29: twg.v1.SourceEvent.opened:type_name -> twg.v1.Opened
-	41,  // 30: twg.v1.SourceEvent.batch:type_name -> twg.v1.SourceBatch
-	42,  // 31: twg.v1.SourceEvent.assigned:type_name -> twg.v1.Assigned
-	57,  // 32: twg.v1.SourceEvent.revoking:type_name -> twg.v1.Revoking
-	58,  // 33: twg.v1.SourceEvent.lost:type_name -> twg.v1.Lost
-	59,  // 34: twg.v1.SourceEvent.gap:type_name -> twg.v1.Gap
-	60,  // 35: twg.v1.SourceEvent.lag:type_name -> twg.v1.Lag
-	64,  // 36: twg.v1.SourceEvent.ended:type_name -> twg.v1.Ended
-	53,  // 37: twg.v1.SourceEvent.committed:type_name -> twg.v1.Committed
-	46,  // 38: twg.v1.SourceEvent.resolved:type_name -> twg.v1.Resolved
-	56,  // 39: twg.v1.SourceEvent.dropped:type_name -> twg.v1.Dropped
-	32,  // 40: twg.v1.SourceEvent.error:type_name -> twg.v1.Error
-	66,  // 41: twg.v1.SourceEvent.stopped:type_name -> twg.v1.Stopped
-	34,  // 42: twg.v1.SourceEvent.ping:type_name -> twg.v1.Ping
-	35,  // 43: twg.v1.SourceEvent.pong:type_name -> twg.v1.Pong
-	50,  // 44: twg.v1.SourceEvent.started:type_name -> twg.v1.Started
-	33,  // 45: twg.v1.OpenSource.limits:type_name -> twg.v1.Limits
-	28,  // 46: twg.v1.SourceBatch.spans:type_name -> twg.v1.Span
-	29,  // 47: twg.v1.SourceBatch.cursors:type_name -> twg.v1.Cursor
-	43,  // 48: twg.v1.Assigned.streams:type_name -> twg.v1.Assignment
-	26,  // 49: twg.v1.Assignment.stream:type_name -> twg.v1.Stream
-	6,   // 50: twg.v1.Assignment.initial:type_name -> twg.v1.StartAt
-	45,  // 51: twg.v1.Resolve.queries:type_name -> twg.v1.Query
-	26,  // 52: twg.v1.Query.stream:type_name -> twg.v1.Stream
-	6,   // 53: twg.v1.Query.at:type_name -> twg.v1.StartAt
-	47,  // 54: twg.v1.Resolved.positions:type_name -> twg.v1.ResolvedPosition
-	32,  // 55: twg.v1.Resolved.error:type_name -> twg.v1.Error
-	26,  // 56: twg.v1.ResolvedPosition.stream:type_name -> twg.v1.Stream
-	49,  // 57: twg.v1.Start.runs:type_name -> twg.v1.StartRun
-	26,  // 58: twg.v1.StartRun.stream:type_name -> twg.v1.Stream
-	27,  // 59: twg.v1.StartRun.epoch:type_name -> twg.v1.Epoch
-	26,  // 60: twg.v1.StartRun.known_as:type_name -> twg.v1.Stream
-	32,  // 61: twg.v1.Started.error:type_name -> twg.v1.Error
-	52,  // 62: twg.v1.Commit.marks:type_name -> twg.v1.Mark
-	26,  // 63: twg.v1.Mark.stream:type_name -> twg.v1.Stream
-	54,  // 64: twg.v1.Committed.marks:type_name -> twg.v1.CommittedMark
-	26,  // 65: twg.v1.CommittedMark.stream:type_name -> twg.v1.Stream
-	32,  // 66: twg.v1.CommittedMark.error:type_name -> twg.v1.Error
-	32,  // 67: twg.v1.Dropped.error:type_name -> twg.v1.Error
-	26,  // 68: twg.v1.Gap.stream:type_name -> twg.v1.Stream
-	7,   // 69: twg.v1.Gap.cause:type_name -> twg.v1.GapCause
-	63,  // 70: twg.v1.Lag.streams:type_name -> twg.v1.StreamEnd
-	61,  // 71: twg.v1.Lag.topics:type_name -> twg.v1.TopicStates
-	62,  // 72: twg.v1.TopicStates.topics:type_name -> twg.v1.TopicState
-	8,   // 73: twg.v1.TopicState.presence:type_name -> twg.v1.TopicPresence
-	26,  // 74: twg.v1.StreamEnd.stream:type_name -> twg.v1.Stream
-	69,  // 75: twg.v1.SinkCommand.open:type_name -> twg.v1.OpenSink
-	70,  // 76: twg.v1.SinkCommand.batch:type_name -> twg.v1.SinkBatch
-	79,  // 77: twg.v1.SinkCommand.flush:type_name -> twg.v1.Flush
-	65,  // 78: twg.v1.SinkCommand.stop:type_name -> twg.v1.Stop
-	34,  // 79: twg.v1.SinkCommand.ping:type_name -> twg.v1.Ping
-	35,  // 80: twg.v1.SinkCommand.pong:type_name -> twg.v1.Pong
-	39,  // 81: twg.v1.SinkEvent.opened:type_name -> twg.v1.Opened
-	40,  // 82: twg.v1.SinkEvent.credit:type_name -> twg.v1.Credit
-	81,  // 83: twg.v1.SinkEvent.receipt:type_name -> twg.v1.Receipt
-	32,  // 84: twg.v1.SinkEvent.error:type_name -> twg.v1.Error
-	66,  // 85: twg.v1.SinkEvent.stopped:type_name -> twg.v1.Stopped
-	34,  // 86: twg.v1.SinkEvent.ping:type_name -> twg.v1.Ping
-	35,  // 87: twg.v1.SinkEvent.pong:type_name -> twg.v1.Pong
-	80,  // 88: twg.v1.SinkEvent.flushed:type_name -> twg.v1.Flushed
-	33,  // 89: twg.v1.OpenSink.limits:type_name -> twg.v1.Limits
-	10,  // 90: twg.v1.OpenSink.granularity:type_name -> twg.v1.Granularity
-	9,   // 91: twg.v1.OpenSink.role:type_name -> twg.v1.Role
-	28,  // 92: twg.v1.SinkBatch.spans:type_name -> twg.v1.Span
-	29,  // 93: twg.v1.SinkBatch.cursors:type_name -> twg.v1.Cursor
-	78,  // 94: twg.v1.SinkBatch.rows:type_name -> twg.v1.RowRange
-	11,  // 95: twg.v1.SinkBatch.shape:type_name -> twg.v1.Shape
-	71,  // 96: twg.v1.SinkBatch.typed:type_name -> twg.v1.Typed
-	72,  // 97: twg.v1.Typed.tables:type_name -> twg.v1.TableRows
-	73,  // 98: twg.v1.Typed.refused:type_name -> twg.v1.Refusal
-	82,  // 99: twg.v1.Receipt.outcomes:type_name -> twg.v1.Outcome
-	12,  // 100: twg.v1.Outcome.kind:type_name -> twg.v1.OutcomeKind
-	83,  // 101: twg.v1.Outcome.rejected:type_name -> twg.v1.RejectedRow
-	5,   // 102: twg.v1.RejectedRow.kind:type_name -> twg.v1.ErrorKind
-	26,  // 103: twg.v1.ReplayRequest.stream:type_name -> twg.v1.Stream
-	33,  // 104: twg.v1.ReplayRequest.limits:type_name -> twg.v1.Limits
-	86,  // 105: twg.v1.ReplayWindowsRequest.windows:type_name -> twg.v1.ReplayWindow
-	26,  // 106: twg.v1.ReplayWindow.stream:type_name -> twg.v1.Stream
-	88,  // 107: twg.v1.ReplayEvent.batch:type_name -> twg.v1.ReplayBatch
-	89,  // 108: twg.v1.ReplayEvent.done:type_name -> twg.v1.ReplayDone
-	32,  // 109: twg.v1.ReplayEvent.error:type_name -> twg.v1.Error
-	28,  // 110: twg.v1.ReplayBatch.spans:type_name -> twg.v1.Span
-	28,  // 111: twg.v1.ReplayDone.read:type_name -> twg.v1.Span
-	26,  // 112: twg.v1.AcquireRequest.streams:type_name -> twg.v1.Stream
-	92,  // 113: twg.v1.AcquireResponse.streams:type_name -> twg.v1.AcquiredEpoch
-	26,  // 114: twg.v1.AcquiredEpoch.stream:type_name -> twg.v1.Stream
-	27,  // 115: twg.v1.AcquiredEpoch.epoch:type_name -> twg.v1.Epoch
-	26,  // 116: twg.v1.CoverageRequest.streams:type_name -> twg.v1.Stream
-	26,  // 117: twg.v1.HeldRequest.streams:type_name -> twg.v1.Stream
-	96,  // 118: twg.v1.CoverageResponse.streams:type_name -> twg.v1.StreamCoverage
-	26,  // 119: twg.v1.StreamCoverage.stream:type_name -> twg.v1.Stream
-	30,  // 120: twg.v1.StreamCoverage.held:type_name -> twg.v1.Interval
-	31,  // 121: twg.v1.StreamCoverage.void:type_name -> twg.v1.VoidInterval
-	30,  // 122: twg.v1.StreamCoverage.set_aside:type_name -> twg.v1.Interval
-	26,  // 123: twg.v1.CursorsRequest.streams:type_name -> twg.v1.Stream
-	29,  // 124: twg.v1.CursorsResponse.cursors:type_name -> twg.v1.Cursor
-	100, // 125: twg.v1.RecordRequest.records:type_name -> twg.v1.CoverageRecord
-	26,  // 126: twg.v1.CoverageRecord.stream:type_name -> twg.v1.Stream
-	27,  // 127: twg.v1.CoverageRecord.epoch:type_name -> twg.v1.Epoch
-	30,  // 128: twg.v1.CoverageRecord.held:type_name -> twg.v1.Interval
-	31,  // 129: twg.v1.CoverageRecord.void:type_name -> twg.v1.VoidInterval
-	30,  // 130: twg.v1.CoverageRecord.set_aside:type_name -> twg.v1.Interval
-	30,  // 131: twg.v1.CoverageRecord.lost:type_name -> twg.v1.Interval
-	26,  // 132: twg.v1.FloorsRequest.streams:type_name -> twg.v1.Stream
-	104, // 133: twg.v1.FloorsResponse.streams:type_name -> twg.v1.StreamFloors
-	26,  // 134: twg.v1.StreamFloors.stream:type_name -> twg.v1.Stream
-	26,  // 135: twg.v1.RecoveryWindow.stream:type_name -> twg.v1.Stream
-	13,  // 136: twg.v1.RecoveryWindow.state:type_name -> twg.v1.WindowState
-	26,  // 137: twg.v1.WindowsRequest.streams:type_name -> twg.v1.Stream
-	105, // 138: twg.v1.WindowsResponse.windows:type_name -> twg.v1.RecoveryWindow
-	105, // 139: twg.v1.PlanWindowsRequest.windows:type_name -> twg.v1.RecoveryWindow
-	105, // 140: twg.v1.PlanWindowsResponse.inserted:type_name -> twg.v1.RecoveryWindow
-	105, // 141: twg.v1.ClaimWindowResponse.window:type_name -> twg.v1.RecoveryWindow
-	30,  // 142: twg.v1.CompleteWindowRequest.done:type_name -> twg.v1.Interval
-	13,  // 143: twg.v1.CompleteWindowRequest.state:type_name -> twg.v1.WindowState
-	30,  // 144: twg.v1.CompleteWindowRequest.unrecoverable:type_name -> twg.v1.Interval
-	110, // 145: twg.v1.ClaimWindowsRequest.claims:type_name -> twg.v1.ClaimWindowRequest
-	105, // 146: twg.v1.ClaimWindowsResponse.windows:type_name -> twg.v1.RecoveryWindow
-	119, // 147: twg.v1.RenewWindowsRequest.leases:type_name -> twg.v1.WindowLease
-	114, // 148: twg.v1.CompleteWindowsRequest.completions:type_name -> twg.v1.CompleteWindowRequest
-	26,  // 149: twg.v1.StreamsRequest.after:type_name -> twg.v1.Stream
-	26,  // 150: twg.v1.StreamsResponse.streams:type_name -> twg.v1.Stream
-	125, // 151: twg.v1.PruneRequest.streams:type_name -> twg.v1.PruneStream
-	26,  // 152: twg.v1.PruneStream.stream:type_name -> twg.v1.Stream
-	127, // 153: twg.v1.PruneResponse.streams:type_name -> twg.v1.PrunedStream
-	26,  // 154: twg.v1.PrunedStream.stream:type_name -> twg.v1.Stream
-	14,  // 155: twg.v1.Plugin.Describe:input_type -> twg.v1.DescribeRequest
-	17,  // 156: twg.v1.Plugin.Configure:input_type -> twg.v1.ConfigureRequest
-	36,  // 157: twg.v1.Source.Run:input_type -> twg.v1.SourceCommand
-	67,  // 158: twg.v1.Sink.Run:input_type -> twg.v1.SinkCommand
-	84,  // 159: twg.v1.Sink.Replay:input_type -> twg.v1.ReplayRequest
-	85,  // 160: twg.v1.Sink.ReplayWindows:input_type -> twg.v1.ReplayWindowsRequest
-	94,  // 161: twg.v1.Sink.Held:input_type -> twg.v1.HeldRequest
-	76,  // 162: twg.v1.Sink.ListRefused:input_type -> twg.v1.ListRefusedRequest
-	74,  // 163: twg.v1.Sink.ReadTable:input_type -> twg.v1.ReadTableRequest
-	90,  // 164: twg.v1.OffsetStore.Acquire:input_type -> twg.v1.AcquireRequest
-	93,  // 165: twg.v1.OffsetStore.Coverage:input_type -> twg.v1.CoverageRequest
-	97,  // 166: twg.v1.OffsetStore.Cursors:input_type -> twg.v1.CursorsRequest
-	99,  // 167: twg.v1.OffsetStore.Record:input_type -> twg.v1.RecordRequest
-	102, // 168: twg.v1.OffsetStore.Floors:input_type -> twg.v1.FloorsRequest
-	106, // 169: twg.v1.OffsetStore.Windows:input_type -> twg.v1.WindowsRequest
-	108, // 170: twg.v1.OffsetStore.PlanWindows:input_type -> twg.v1.PlanWindowsRequest
-	110, // 171: twg.v1.OffsetStore.ClaimWindow:input_type -> twg.v1.ClaimWindowRequest
-	112, // 172: twg.v1.OffsetStore.RenewWindow:input_type -> twg.v1.RenewWindowRequest
-	114, // 173: twg.v1.OffsetStore.CompleteWindow:input_type -> twg.v1.CompleteWindowRequest
-	122, // 174: twg.v1.OffsetStore.Streams:input_type -> twg.v1.StreamsRequest
-	124, // 175: twg.v1.OffsetStore.Prune:input_type -> twg.v1.PruneRequest
-	116, // 176: twg.v1.OffsetStore.ClaimWindows:input_type -> twg.v1.ClaimWindowsRequest
-	118, // 177: twg.v1.OffsetStore.RenewWindows:input_type -> twg.v1.RenewWindowsRequest
-	121, // 178: twg.v1.OffsetStore.CompleteWindows:input_type -> twg.v1.CompleteWindowsRequest
-	15,  // 179: twg.v1.Plugin.Describe:output_type -> twg.v1.DescribeResponse
-	21,  // 180: twg.v1.Plugin.Configure:output_type -> twg.v1.ConfigureResponse
-	37,  // 181: twg.v1.Source.Run:output_type -> twg.v1.SourceEvent
-	68,  // 182: twg.v1.Sink.Run:output_type -> twg.v1.SinkEvent
-	87,  // 183: twg.v1.Sink.Replay:output_type -> twg.v1.ReplayEvent
-	87,  // 184: twg.v1.Sink.ReplayWindows:output_type -> twg.v1.ReplayEvent
-	95,  // 185: twg.v1.Sink.Held:output_type -> twg.v1.CoverageResponse
-	77,  // 186: twg.v1.Sink.ListRefused:output_type -> twg.v1.RefusedRecord
-	75,  // 187: twg.v1.Sink.ReadTable:output_type -> twg.v1.TableValues
-	91,  // 188: twg.v1.OffsetStore.Acquire:output_type -> twg.v1.AcquireResponse
-	95,  // 189: twg.v1.OffsetStore.Coverage:output_type -> twg.v1.CoverageResponse
-	98,  // 190: twg.v1.OffsetStore.Cursors:output_type -> twg.v1.CursorsResponse
-	101, // 191: twg.v1.OffsetStore.Record:output_type -> twg.v1.RecordResponse
-	103, // 192: twg.v1.OffsetStore.Floors:output_type -> twg.v1.FloorsResponse
-	107, // 193: twg.v1.OffsetStore.Windows:output_type -> twg.v1.WindowsResponse
-	109, // 194: twg.v1.OffsetStore.PlanWindows:output_type -> twg.v1.PlanWindowsResponse
-	111, // 195: twg.v1.OffsetStore.ClaimWindow:output_type -> twg.v1.ClaimWindowResponse
-	113, // 196: twg.v1.OffsetStore.RenewWindow:output_type -> twg.v1.RenewWindowResponse
-	115, // 197: twg.v1.OffsetStore.CompleteWindow:output_type -> twg.v1.CompleteWindowResponse
-	123, // 198: twg.v1.OffsetStore.Streams:output_type -> twg.v1.StreamsResponse
-	126, // 199: twg.v1.OffsetStore.Prune:output_type -> twg.v1.PruneResponse
-	117, // 200: twg.v1.OffsetStore.ClaimWindows:output_type -> twg.v1.ClaimWindowsResponse
-	120, // 201: twg.v1.OffsetStore.RenewWindows:output_type -> twg.v1.RenewWindowsResponse
-	115, // 202: twg.v1.OffsetStore.CompleteWindows:output_type -> twg.v1.CompleteWindowResponse
-	179, // [179:203] is the sub-list for method output_type
-	155, // [155:179] is the sub-list for method input_type
-	155, // [155:155] is the sub-list for extension type_name
-	155, // [155:155] is the sub-list for extension extendee
-	0,   // [0:155] is the sub-list for field type_name
+	57,  // 29: twg.v1.SourceCommand.drain:type_name -> twg.v1.Drain
+	39,  // 30: twg.v1.SourceEvent.opened:type_name -> twg.v1.Opened
+	41,  // 31: twg.v1.SourceEvent.batch:type_name -> twg.v1.SourceBatch
+	42,  // 32: twg.v1.SourceEvent.assigned:type_name -> twg.v1.Assigned
+	59,  // 33: twg.v1.SourceEvent.revoking:type_name -> twg.v1.Revoking
+	60,  // 34: twg.v1.SourceEvent.lost:type_name -> twg.v1.Lost
+	61,  // 35: twg.v1.SourceEvent.gap:type_name -> twg.v1.Gap
+	62,  // 36: twg.v1.SourceEvent.lag:type_name -> twg.v1.Lag
+	66,  // 37: twg.v1.SourceEvent.ended:type_name -> twg.v1.Ended
+	53,  // 38: twg.v1.SourceEvent.committed:type_name -> twg.v1.Committed
+	46,  // 39: twg.v1.SourceEvent.resolved:type_name -> twg.v1.Resolved
+	56,  // 40: twg.v1.SourceEvent.dropped:type_name -> twg.v1.Dropped
+	32,  // 41: twg.v1.SourceEvent.error:type_name -> twg.v1.Error
+	68,  // 42: twg.v1.SourceEvent.stopped:type_name -> twg.v1.Stopped
+	34,  // 43: twg.v1.SourceEvent.ping:type_name -> twg.v1.Ping
+	35,  // 44: twg.v1.SourceEvent.pong:type_name -> twg.v1.Pong
+	50,  // 45: twg.v1.SourceEvent.started:type_name -> twg.v1.Started
+	58,  // 46: twg.v1.SourceEvent.drained:type_name -> twg.v1.Drained
+	33,  // 47: twg.v1.OpenSource.limits:type_name -> twg.v1.Limits
+	28,  // 48: twg.v1.SourceBatch.spans:type_name -> twg.v1.Span
+	29,  // 49: twg.v1.SourceBatch.cursors:type_name -> twg.v1.Cursor
+	43,  // 50: twg.v1.Assigned.streams:type_name -> twg.v1.Assignment
+	26,  // 51: twg.v1.Assignment.stream:type_name -> twg.v1.Stream
+	6,   // 52: twg.v1.Assignment.initial:type_name -> twg.v1.StartAt
+	45,  // 53: twg.v1.Resolve.queries:type_name -> twg.v1.Query
+	26,  // 54: twg.v1.Query.stream:type_name -> twg.v1.Stream
+	6,   // 55: twg.v1.Query.at:type_name -> twg.v1.StartAt
+	47,  // 56: twg.v1.Resolved.positions:type_name -> twg.v1.ResolvedPosition
+	32,  // 57: twg.v1.Resolved.error:type_name -> twg.v1.Error
+	26,  // 58: twg.v1.ResolvedPosition.stream:type_name -> twg.v1.Stream
+	49,  // 59: twg.v1.Start.runs:type_name -> twg.v1.StartRun
+	26,  // 60: twg.v1.StartRun.stream:type_name -> twg.v1.Stream
+	27,  // 61: twg.v1.StartRun.epoch:type_name -> twg.v1.Epoch
+	26,  // 62: twg.v1.StartRun.known_as:type_name -> twg.v1.Stream
+	32,  // 63: twg.v1.Started.error:type_name -> twg.v1.Error
+	52,  // 64: twg.v1.Commit.marks:type_name -> twg.v1.Mark
+	26,  // 65: twg.v1.Mark.stream:type_name -> twg.v1.Stream
+	54,  // 66: twg.v1.Committed.marks:type_name -> twg.v1.CommittedMark
+	26,  // 67: twg.v1.CommittedMark.stream:type_name -> twg.v1.Stream
+	32,  // 68: twg.v1.CommittedMark.error:type_name -> twg.v1.Error
+	32,  // 69: twg.v1.Dropped.error:type_name -> twg.v1.Error
+	32,  // 70: twg.v1.Drained.error:type_name -> twg.v1.Error
+	26,  // 71: twg.v1.Gap.stream:type_name -> twg.v1.Stream
+	7,   // 72: twg.v1.Gap.cause:type_name -> twg.v1.GapCause
+	65,  // 73: twg.v1.Lag.streams:type_name -> twg.v1.StreamEnd
+	63,  // 74: twg.v1.Lag.topics:type_name -> twg.v1.TopicStates
+	64,  // 75: twg.v1.TopicStates.topics:type_name -> twg.v1.TopicState
+	8,   // 76: twg.v1.TopicState.presence:type_name -> twg.v1.TopicPresence
+	26,  // 77: twg.v1.StreamEnd.stream:type_name -> twg.v1.Stream
+	71,  // 78: twg.v1.SinkCommand.open:type_name -> twg.v1.OpenSink
+	72,  // 79: twg.v1.SinkCommand.batch:type_name -> twg.v1.SinkBatch
+	81,  // 80: twg.v1.SinkCommand.flush:type_name -> twg.v1.Flush
+	67,  // 81: twg.v1.SinkCommand.stop:type_name -> twg.v1.Stop
+	34,  // 82: twg.v1.SinkCommand.ping:type_name -> twg.v1.Ping
+	35,  // 83: twg.v1.SinkCommand.pong:type_name -> twg.v1.Pong
+	39,  // 84: twg.v1.SinkEvent.opened:type_name -> twg.v1.Opened
+	40,  // 85: twg.v1.SinkEvent.credit:type_name -> twg.v1.Credit
+	83,  // 86: twg.v1.SinkEvent.receipt:type_name -> twg.v1.Receipt
+	32,  // 87: twg.v1.SinkEvent.error:type_name -> twg.v1.Error
+	68,  // 88: twg.v1.SinkEvent.stopped:type_name -> twg.v1.Stopped
+	34,  // 89: twg.v1.SinkEvent.ping:type_name -> twg.v1.Ping
+	35,  // 90: twg.v1.SinkEvent.pong:type_name -> twg.v1.Pong
+	82,  // 91: twg.v1.SinkEvent.flushed:type_name -> twg.v1.Flushed
+	33,  // 92: twg.v1.OpenSink.limits:type_name -> twg.v1.Limits
+	10,  // 93: twg.v1.OpenSink.granularity:type_name -> twg.v1.Granularity
+	9,   // 94: twg.v1.OpenSink.role:type_name -> twg.v1.Role
+	28,  // 95: twg.v1.SinkBatch.spans:type_name -> twg.v1.Span
+	29,  // 96: twg.v1.SinkBatch.cursors:type_name -> twg.v1.Cursor
+	80,  // 97: twg.v1.SinkBatch.rows:type_name -> twg.v1.RowRange
+	11,  // 98: twg.v1.SinkBatch.shape:type_name -> twg.v1.Shape
+	73,  // 99: twg.v1.SinkBatch.typed:type_name -> twg.v1.Typed
+	74,  // 100: twg.v1.Typed.tables:type_name -> twg.v1.TableRows
+	75,  // 101: twg.v1.Typed.refused:type_name -> twg.v1.Refusal
+	84,  // 102: twg.v1.Receipt.outcomes:type_name -> twg.v1.Outcome
+	12,  // 103: twg.v1.Outcome.kind:type_name -> twg.v1.OutcomeKind
+	85,  // 104: twg.v1.Outcome.rejected:type_name -> twg.v1.RejectedRow
+	5,   // 105: twg.v1.RejectedRow.kind:type_name -> twg.v1.ErrorKind
+	26,  // 106: twg.v1.ReplayRequest.stream:type_name -> twg.v1.Stream
+	33,  // 107: twg.v1.ReplayRequest.limits:type_name -> twg.v1.Limits
+	88,  // 108: twg.v1.ReplayWindowsRequest.windows:type_name -> twg.v1.ReplayWindow
+	26,  // 109: twg.v1.ReplayWindow.stream:type_name -> twg.v1.Stream
+	90,  // 110: twg.v1.ReplayEvent.batch:type_name -> twg.v1.ReplayBatch
+	91,  // 111: twg.v1.ReplayEvent.done:type_name -> twg.v1.ReplayDone
+	32,  // 112: twg.v1.ReplayEvent.error:type_name -> twg.v1.Error
+	28,  // 113: twg.v1.ReplayBatch.spans:type_name -> twg.v1.Span
+	28,  // 114: twg.v1.ReplayDone.read:type_name -> twg.v1.Span
+	26,  // 115: twg.v1.AcquireRequest.streams:type_name -> twg.v1.Stream
+	94,  // 116: twg.v1.AcquireResponse.streams:type_name -> twg.v1.AcquiredEpoch
+	26,  // 117: twg.v1.AcquiredEpoch.stream:type_name -> twg.v1.Stream
+	27,  // 118: twg.v1.AcquiredEpoch.epoch:type_name -> twg.v1.Epoch
+	26,  // 119: twg.v1.CoverageRequest.streams:type_name -> twg.v1.Stream
+	26,  // 120: twg.v1.HeldRequest.streams:type_name -> twg.v1.Stream
+	98,  // 121: twg.v1.CoverageResponse.streams:type_name -> twg.v1.StreamCoverage
+	26,  // 122: twg.v1.StreamCoverage.stream:type_name -> twg.v1.Stream
+	30,  // 123: twg.v1.StreamCoverage.held:type_name -> twg.v1.Interval
+	31,  // 124: twg.v1.StreamCoverage.void:type_name -> twg.v1.VoidInterval
+	30,  // 125: twg.v1.StreamCoverage.set_aside:type_name -> twg.v1.Interval
+	26,  // 126: twg.v1.CursorsRequest.streams:type_name -> twg.v1.Stream
+	29,  // 127: twg.v1.CursorsResponse.cursors:type_name -> twg.v1.Cursor
+	102, // 128: twg.v1.RecordRequest.records:type_name -> twg.v1.CoverageRecord
+	26,  // 129: twg.v1.CoverageRecord.stream:type_name -> twg.v1.Stream
+	27,  // 130: twg.v1.CoverageRecord.epoch:type_name -> twg.v1.Epoch
+	30,  // 131: twg.v1.CoverageRecord.held:type_name -> twg.v1.Interval
+	31,  // 132: twg.v1.CoverageRecord.void:type_name -> twg.v1.VoidInterval
+	30,  // 133: twg.v1.CoverageRecord.set_aside:type_name -> twg.v1.Interval
+	30,  // 134: twg.v1.CoverageRecord.lost:type_name -> twg.v1.Interval
+	26,  // 135: twg.v1.FloorsRequest.streams:type_name -> twg.v1.Stream
+	106, // 136: twg.v1.FloorsResponse.streams:type_name -> twg.v1.StreamFloors
+	26,  // 137: twg.v1.StreamFloors.stream:type_name -> twg.v1.Stream
+	26,  // 138: twg.v1.RecoveryWindow.stream:type_name -> twg.v1.Stream
+	13,  // 139: twg.v1.RecoveryWindow.state:type_name -> twg.v1.WindowState
+	26,  // 140: twg.v1.WindowsRequest.streams:type_name -> twg.v1.Stream
+	107, // 141: twg.v1.WindowsResponse.windows:type_name -> twg.v1.RecoveryWindow
+	107, // 142: twg.v1.PlanWindowsRequest.windows:type_name -> twg.v1.RecoveryWindow
+	107, // 143: twg.v1.PlanWindowsResponse.inserted:type_name -> twg.v1.RecoveryWindow
+	107, // 144: twg.v1.ClaimWindowResponse.window:type_name -> twg.v1.RecoveryWindow
+	30,  // 145: twg.v1.CompleteWindowRequest.done:type_name -> twg.v1.Interval
+	13,  // 146: twg.v1.CompleteWindowRequest.state:type_name -> twg.v1.WindowState
+	30,  // 147: twg.v1.CompleteWindowRequest.unrecoverable:type_name -> twg.v1.Interval
+	112, // 148: twg.v1.ClaimWindowsRequest.claims:type_name -> twg.v1.ClaimWindowRequest
+	107, // 149: twg.v1.ClaimWindowsResponse.windows:type_name -> twg.v1.RecoveryWindow
+	121, // 150: twg.v1.RenewWindowsRequest.leases:type_name -> twg.v1.WindowLease
+	116, // 151: twg.v1.CompleteWindowsRequest.completions:type_name -> twg.v1.CompleteWindowRequest
+	26,  // 152: twg.v1.StreamsRequest.after:type_name -> twg.v1.Stream
+	26,  // 153: twg.v1.StreamsResponse.streams:type_name -> twg.v1.Stream
+	127, // 154: twg.v1.PruneRequest.streams:type_name -> twg.v1.PruneStream
+	26,  // 155: twg.v1.PruneStream.stream:type_name -> twg.v1.Stream
+	129, // 156: twg.v1.PruneResponse.streams:type_name -> twg.v1.PrunedStream
+	26,  // 157: twg.v1.PrunedStream.stream:type_name -> twg.v1.Stream
+	14,  // 158: twg.v1.Plugin.Describe:input_type -> twg.v1.DescribeRequest
+	17,  // 159: twg.v1.Plugin.Configure:input_type -> twg.v1.ConfigureRequest
+	36,  // 160: twg.v1.Source.Run:input_type -> twg.v1.SourceCommand
+	69,  // 161: twg.v1.Sink.Run:input_type -> twg.v1.SinkCommand
+	86,  // 162: twg.v1.Sink.Replay:input_type -> twg.v1.ReplayRequest
+	87,  // 163: twg.v1.Sink.ReplayWindows:input_type -> twg.v1.ReplayWindowsRequest
+	96,  // 164: twg.v1.Sink.Held:input_type -> twg.v1.HeldRequest
+	78,  // 165: twg.v1.Sink.ListRefused:input_type -> twg.v1.ListRefusedRequest
+	76,  // 166: twg.v1.Sink.ReadTable:input_type -> twg.v1.ReadTableRequest
+	92,  // 167: twg.v1.OffsetStore.Acquire:input_type -> twg.v1.AcquireRequest
+	95,  // 168: twg.v1.OffsetStore.Coverage:input_type -> twg.v1.CoverageRequest
+	99,  // 169: twg.v1.OffsetStore.Cursors:input_type -> twg.v1.CursorsRequest
+	101, // 170: twg.v1.OffsetStore.Record:input_type -> twg.v1.RecordRequest
+	104, // 171: twg.v1.OffsetStore.Floors:input_type -> twg.v1.FloorsRequest
+	108, // 172: twg.v1.OffsetStore.Windows:input_type -> twg.v1.WindowsRequest
+	110, // 173: twg.v1.OffsetStore.PlanWindows:input_type -> twg.v1.PlanWindowsRequest
+	112, // 174: twg.v1.OffsetStore.ClaimWindow:input_type -> twg.v1.ClaimWindowRequest
+	114, // 175: twg.v1.OffsetStore.RenewWindow:input_type -> twg.v1.RenewWindowRequest
+	116, // 176: twg.v1.OffsetStore.CompleteWindow:input_type -> twg.v1.CompleteWindowRequest
+	124, // 177: twg.v1.OffsetStore.Streams:input_type -> twg.v1.StreamsRequest
+	126, // 178: twg.v1.OffsetStore.Prune:input_type -> twg.v1.PruneRequest
+	118, // 179: twg.v1.OffsetStore.ClaimWindows:input_type -> twg.v1.ClaimWindowsRequest
+	120, // 180: twg.v1.OffsetStore.RenewWindows:input_type -> twg.v1.RenewWindowsRequest
+	123, // 181: twg.v1.OffsetStore.CompleteWindows:input_type -> twg.v1.CompleteWindowsRequest
+	15,  // 182: twg.v1.Plugin.Describe:output_type -> twg.v1.DescribeResponse
+	21,  // 183: twg.v1.Plugin.Configure:output_type -> twg.v1.ConfigureResponse
+	37,  // 184: twg.v1.Source.Run:output_type -> twg.v1.SourceEvent
+	70,  // 185: twg.v1.Sink.Run:output_type -> twg.v1.SinkEvent
+	89,  // 186: twg.v1.Sink.Replay:output_type -> twg.v1.ReplayEvent
+	89,  // 187: twg.v1.Sink.ReplayWindows:output_type -> twg.v1.ReplayEvent
+	97,  // 188: twg.v1.Sink.Held:output_type -> twg.v1.CoverageResponse
+	79,  // 189: twg.v1.Sink.ListRefused:output_type -> twg.v1.RefusedRecord
+	77,  // 190: twg.v1.Sink.ReadTable:output_type -> twg.v1.TableValues
+	93,  // 191: twg.v1.OffsetStore.Acquire:output_type -> twg.v1.AcquireResponse
+	97,  // 192: twg.v1.OffsetStore.Coverage:output_type -> twg.v1.CoverageResponse
+	100, // 193: twg.v1.OffsetStore.Cursors:output_type -> twg.v1.CursorsResponse
+	103, // 194: twg.v1.OffsetStore.Record:output_type -> twg.v1.RecordResponse
+	105, // 195: twg.v1.OffsetStore.Floors:output_type -> twg.v1.FloorsResponse
+	109, // 196: twg.v1.OffsetStore.Windows:output_type -> twg.v1.WindowsResponse
+	111, // 197: twg.v1.OffsetStore.PlanWindows:output_type -> twg.v1.PlanWindowsResponse
+	113, // 198: twg.v1.OffsetStore.ClaimWindow:output_type -> twg.v1.ClaimWindowResponse
+	115, // 199: twg.v1.OffsetStore.RenewWindow:output_type -> twg.v1.RenewWindowResponse
+	117, // 200: twg.v1.OffsetStore.CompleteWindow:output_type -> twg.v1.CompleteWindowResponse
+	125, // 201: twg.v1.OffsetStore.Streams:output_type -> twg.v1.StreamsResponse
+	128, // 202: twg.v1.OffsetStore.Prune:output_type -> twg.v1.PruneResponse
+	119, // 203: twg.v1.OffsetStore.ClaimWindows:output_type -> twg.v1.ClaimWindowsResponse
+	122, // 204: twg.v1.OffsetStore.RenewWindows:output_type -> twg.v1.RenewWindowsResponse
+	117, // 205: twg.v1.OffsetStore.CompleteWindows:output_type -> twg.v1.CompleteWindowResponse
+	182, // [182:206] is the sub-list for method output_type
+	158, // [158:182] is the sub-list for method input_type
+	158, // [158:158] is the sub-list for extension type_name
+	158, // [158:158] is the sub-list for extension extendee
+	0,   // [0:158] is the sub-list for field type_name
 }
 
 func init() { file_twg_v1_twg_proto_init() }
@@ -9629,6 +9783,7 @@ func file_twg_v1_twg_proto_init() {
 		(*SourceCommand_Stop)(nil),
 		(*SourceCommand_Ping)(nil),
 		(*SourceCommand_Pong)(nil),
+		(*SourceCommand_Drain)(nil),
 	}
 	file_twg_v1_twg_proto_msgTypes[23].OneofWrappers = []any{
 		(*SourceEvent_Opened)(nil),
@@ -9647,8 +9802,9 @@ func file_twg_v1_twg_proto_init() {
 		(*SourceEvent_Ping)(nil),
 		(*SourceEvent_Pong)(nil),
 		(*SourceEvent_Started)(nil),
+		(*SourceEvent_Drained)(nil),
 	}
-	file_twg_v1_twg_proto_msgTypes[53].OneofWrappers = []any{
+	file_twg_v1_twg_proto_msgTypes[55].OneofWrappers = []any{
 		(*SinkCommand_Open)(nil),
 		(*SinkCommand_Batch)(nil),
 		(*SinkCommand_Flush)(nil),
@@ -9656,7 +9812,7 @@ func file_twg_v1_twg_proto_init() {
 		(*SinkCommand_Ping)(nil),
 		(*SinkCommand_Pong)(nil),
 	}
-	file_twg_v1_twg_proto_msgTypes[54].OneofWrappers = []any{
+	file_twg_v1_twg_proto_msgTypes[56].OneofWrappers = []any{
 		(*SinkEvent_Opened)(nil),
 		(*SinkEvent_Credit)(nil),
 		(*SinkEvent_Receipt)(nil),
@@ -9666,7 +9822,7 @@ func file_twg_v1_twg_proto_init() {
 		(*SinkEvent_Pong)(nil),
 		(*SinkEvent_Flushed)(nil),
 	}
-	file_twg_v1_twg_proto_msgTypes[73].OneofWrappers = []any{
+	file_twg_v1_twg_proto_msgTypes[75].OneofWrappers = []any{
 		(*ReplayEvent_Batch)(nil),
 		(*ReplayEvent_Done)(nil),
 		(*ReplayEvent_Error)(nil),
@@ -9677,7 +9833,7 @@ func file_twg_v1_twg_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_twg_v1_twg_proto_rawDesc), len(file_twg_v1_twg_proto_rawDesc)),
 			NumEnums:      14,
-			NumMessages:   114,
+			NumMessages:   116,
 			NumExtensions: 0,
 			NumServices:   4,
 		},

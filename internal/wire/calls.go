@@ -60,6 +60,8 @@ func requestOf(m *twgpb.SourceEvent) (uint64, bool) {
 		return e.Started.GetRequest(), true
 	case *twgpb.SourceEvent_Dropped:
 		return e.Dropped.GetRequest(), true
+	case *twgpb.SourceEvent_Drained:
+		return e.Drained.GetRequest(), true
 	}
 	return 0, false
 }

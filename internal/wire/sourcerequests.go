@@ -20,6 +20,8 @@ func (r *sourceRun) request(m *twgpb.SourceCommand) error {
 		return r.drop(c.Drop)
 	case *twgpb.SourceCommand_Resolve:
 		return r.resolve(c.Resolve)
+	case *twgpb.SourceCommand_Drain:
+		return r.drain(c.Drain)
 	}
 	return violation("a command of a kind that was not agreed on")
 }

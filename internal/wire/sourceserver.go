@@ -38,6 +38,7 @@ type sourceRun struct {
 	commits  lane // in order among themselves
 	control  lane // Start and Drop, in order among themselves
 	resolves lane
+	drains   lane
 
 	reader  sdk.Reader
 	opened  chan struct{} // closed once reader is set
@@ -46,7 +47,7 @@ type sourceRun struct {
 
 func newSourceRun(s sourceServer, stream twgpb.Source_RunServer, open *twgpb.OpenSource, out *bypass) *sourceRun {
 	r := &sourceRun{life: newLife(stream.Context()), server: s, stream: stream, limits: fromLimits(open.Limits),
-		credit: newCredit(false), revoke: newRevocations(), commits: newLane(), control: newLane(), resolves: newLane(),
+		credit: newCredit(false), revoke: newRevocations(), commits: newLane(), control: newLane(), resolves: newLane(), drains: newLane(),
 		opened: make(chan struct{}), stopped: make(chan time.Duration, 2)}
 	r.out.msg, r.out.bypass = stream.SendMsg, out
 	r.pulse = newPulse(s.s.opt.PingInterval, func() uint64 { return 0 }, func(ping *twgpb.Ping, pong *twgpb.Pong) error {
@@ -80,7 +81,7 @@ func (r *sourceRun) begin(reader sdk.Reader) {
 	if err := r.out.send(&twgpb.SourceEvent{Msg: &twgpb.SourceEvent_Opened{Opened: &twgpb.Opened{}}}); err != nil {
 		r.cancel(err)
 	}
-	for _, l := range []lane{r.commits, r.control, r.resolves} {
+	for _, l := range []lane{r.commits, r.control, r.resolves, r.drains} {
 		r.run(func() error { return l.run(r.ctx) })
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"syscall"
+	"time"
 )
 
 // errProbe is a connection that was closed without a word, as health checks do.
@@ -21,20 +22,47 @@ func asProbe(err error) error {
 	return err
 }
 
-// accept takes as many peers as there are seats: the others wait at the
-// operating system.
-func (r *reader) accept(ctx context.Context, l net.Listener) error {
-	for {
-		select {
-		case r.seats <- struct{}{}:
-		case <-ctx.Done():
-			return nil
-		}
-		c, err := persist(ctx, r, accepting, l.Accept)
-		if err != nil {
+// listener is a TCP or unix one.
+type listener interface {
+	net.Listener
+	syscall.Conn
+	SetDeadline(time.Time) error
+}
+
+// accept takes peers until the intake ends, and then those that still wait.
+func (r *reader) accept(ctx context.Context, l listener) error {
+	interrupted := make(chan struct{})
+	defer context.AfterFunc(r.intake, func() { _ = l.SetDeadline(time.Now()); close(interrupted) })()
+	for r.intake.Err() == nil {
+		if err := r.acceptOne(ctx, l); err != nil && r.intake.Err() == nil {
 			return err
 		}
-		r.wg.Go(func() { r.attend(ctx, c) })
+	}
+	<-interrupted
+	r.attendWaiting(ctx, l)
+	return nil
+}
+
+// acceptOne needs a seat: without one, peers wait at the operating system.
+func (r *reader) acceptOne(ctx context.Context, l listener) error {
+	if !r.takeSeat(r.intake) {
+		return nil
+	}
+	c, err := persist(r.intake, r, accepting, l.Accept)
+	if err != nil {
+		<-r.seats
+		return err
+	}
+	r.wg.Go(func() { r.attend(ctx, c) })
+	return nil
+}
+
+func (r *reader) takeSeat(ctx context.Context) bool {
+	select {
+	case r.seats <- struct{}{}:
+		return true
+	case <-ctx.Done():
+		return false
 	}
 }
 
@@ -57,6 +85,7 @@ func (r *reader) attend(ctx context.Context, c net.Conn) {
 
 // talk secures the connection and reads from it.
 func (r *reader) talk(ctx context.Context, cancel context.CancelFunc, c net.Conn) error {
+	p := newPeer(r, c)
 	if r.tls != nil {
 		secured := tls.Server(c, r.tls)
 		hello, stop := context.WithTimeout(ctx, r.set.HandshakeTimeout)
@@ -64,10 +93,10 @@ func (r *reader) talk(ctx context.Context, cancel context.CancelFunc, c net.Conn
 		if err := secured.HandshakeContext(hello); err != nil {
 			return fmt.Errorf("TLS: %w", asProbe(err))
 		}
-		c = secured
+		p.conn = secured
 	}
-	p := newPeer(r, c)
 	if !r.set.Resume {
+		defer p.dismissOnDrain(ctx, c)()
 		return p.stream(ctx)
 	}
 	return p.resume(ctx, cancel)

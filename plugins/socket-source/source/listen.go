@@ -11,19 +11,20 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// serve listens, announces the stream and takes peers until ctx ends.
+// serve listens, announces the stream and takes peers until the intake ends.
 func (r *reader) serve(ctx context.Context) {
-	l, err := r.listen(ctx)
+	l, err := r.listen(r.intake)
 	if err != nil {
-		r.fail(err)
+		if r.intake.Err() == nil {
+			r.fail(err)
+		}
 		return
 	}
-	stop := context.AfterFunc(ctx, func() { l.Close() })
-	defer stop()
+	defer l.Close()
 	r.stream.set(func() { r.stream.assigned = true })
 	err = r.events.Assigned(ctx, []sdk.Assignment{{Stream: r.stream.id, Committed: sdk.NoPosition, Initial: sdk.StartEarliest}})
 	if err == nil {
-		err = r.accept(ctx, l)
+		err = r.accept(ctx, l.(listener))
 	}
 	if err != nil {
 		r.fail(err)

@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/twg-io/twg/sdk/frame"
@@ -27,6 +28,7 @@ type peer struct {
 	buf     []byte
 	lo, hi  int // what is read and not taken yet
 	builder frame.Builder
+	reading atomic.Bool // watched by a drain
 }
 
 func newPeer(r *reader, c net.Conn) *peer { return &peer{reader: r, conn: c} }
@@ -121,7 +123,9 @@ func (p *peer) read(until time.Time) error {
 	if err := p.conn.SetReadDeadline(until); err != nil {
 		return err
 	}
+	p.reading.Store(true)
 	n, err := p.conn.Read(p.buf[p.hi:])
+	p.reading.Store(false)
 	p.hi += n
 	if n > 0 {
 		return nil // an error comes again

@@ -29,6 +29,10 @@ type reader struct {
 	seats   chan struct{}
 	speaker speaker
 	peers   atomic.Int64 // that are being read from
+	cutOff  atomic.Int64 // peers that were given up on at the end
+
+	intake    context.Context // ends with Drain or Close
+	endIntake context.CancelFunc
 
 	life    context.Context // ends with Close; it is no call's
 	cancel  context.CancelFunc
@@ -49,6 +53,7 @@ func open(set *Settings, log *slog.Logger, ev sdk.Events) (*reader, error) {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	r.life, r.cancel = ctx, cancel
+	r.intake, r.endIntake = context.WithCancel(ctx)
 	r.wg.Go(func() { r.serve(ctx) })
 	return r, nil
 }
@@ -121,7 +126,7 @@ func (r *reader) Close(context.Context) error {
 		peers := r.peers.Load()
 		r.cancel()
 		r.wg.Wait()
-		r.warnOfLoss(peers)
+		r.warnOfLoss(peers + r.cutOff.Load())
 	})
 	return nil
 }

@@ -1,0 +1,127 @@
+package source
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/twg-io/twg/sdk"
+)
+
+// drain begins a drain. wait closes the source after it.
+func (h *host) drain() (wait func()) {
+	ctx, cancel := context.WithTimeout(h.t.Context(), time.Minute)
+	done := make(chan error, 1)
+	go func() { defer cancel(); done <- h.reader.(sdk.Drainer).Drain(ctx) }()
+	<-h.reader.(*reader).intake.Done()
+	return func() {
+		h.t.Helper()
+		if err := <-done; err != nil {
+			h.t.Fatal(err)
+		}
+		h.commit(h.next)
+		h.close()
+	}
+}
+
+func (h *host) wantCleanEnd(rows int) {
+	h.t.Helper()
+	if len(h.rows) != rows || h.log.Len() > 0 || h.failed != nil {
+		h.t.Errorf("%d of %d records; failed: %v\n%s", len(h.rows), rows, h.failed, &h.log)
+	}
+}
+
+// stalled returns a host whose source listens and has no credit.
+func stalled(t *testing.T, settings string, args ...any) *host {
+	h := newHost(t)
+	h.credit = 0
+	h.open(settings, args...)
+	if _, err := h.reader.(*reader).stream.current(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	return h
+}
+
+func (h *host) resumeCredit() { h.set(func() { h.credit = 1 << 40 }) }
+
+func TestDrainReadsPeersThatWaitForASeat(t *testing.T) {
+	for network, listen := range map[string]string{"tcp": freeAddress(t), "unix": "unix:" + filepath.Join(t.TempDir(), "s")} {
+		h := stalled(t, `"listen":%q,"max_connections":1`, listen)
+		for i := range 20 {
+			c := dial(t, network, strings.TrimPrefix(listen, "unix:"))
+			c.send(fmt.Sprintln(i))
+			c.Close()
+		}
+		wait := h.drain()
+		h.resumeCredit()
+		wait()
+		h.wantCleanEnd(20)
+	}
+}
+
+func TestDrainFailsTheWritesOfAUnixPeer(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "s")
+	h := stalled(t, `"listen":%q`, "unix:"+path)
+	c := dial(t, "unix", path)
+	_ = c.SetDeadline(time.Now().Add(time.Minute))
+	c.send("a\n")
+	wait, written := h.drain(), 0
+	h.resumeCredit()
+	for err := error(nil); err == nil; written++ {
+		_, err = c.Write([]byte("a\n"))
+	}
+	wait()
+	h.wantCleanEnd(written)
+}
+
+func TestDrainLetsATCPPeerFinish(t *testing.T) {
+	address := freeAddress(t)
+	h := stalled(t, `"listen":%q`, address)
+	c := dial(t, "tcp", address)
+	c.send("begun ")
+	wait := h.drain()
+	c.expectEnd()
+	c.send("and ended\nlast\n")
+	c.Close()
+	h.resumeCredit()
+	wait()
+	h.wantCleanEnd(2)
+}
+
+func TestDrainCutsOffATCPPeerThatStays(t *testing.T) {
+	address := freeAddress(t)
+	h := stalled(t, `"listen":%q`, address)
+	dial(t, "tcp", address).send("a\n")
+	wait := h.drain()
+	h.resumeCredit()
+	wait()
+	h.await("a")
+	h.awaitLog("connected=1 unconfirmed_records=0")
+}
+
+func TestWaitingForTheHostCostsAPeerNoPatience(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), 10*patience)
+		defer cancel()
+		if new(peer).outstays(ctx) {
+			t.Error("a peer that nobody reads from was cut off")
+		}
+	})
+}
+
+func TestDrainDoesNotWaitForTheAddress(t *testing.T) {
+	taken, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer taken.Close()
+	h := newHost(t).open(`"listen":%q`, taken.Addr())
+	if err := h.reader.(sdk.Drainer).Drain(t.Context()); err != nil || h.failed != nil {
+		t.Errorf("%v; failed: %v", err, h.failed)
+	}
+}
