@@ -12,7 +12,9 @@ func (t *TLS) config() (*tls.Config, error) {
 	if err != nil {
 		return nil, errors.New("cert and key are no pair of a certificate and its key in PEM. file() reads one from a file")
 	}
-	c := &tls.Config{Certificates: []tls.Certificate{pair}, MinVersion: tls.VersionTLS12}
+	// A peer that only writes would leave a ticket unread. Its system then resets the
+	// connection on close, and discards the records that it has not sent yet.
+	c := &tls.Config{Certificates: []tls.Certificate{pair}, MinVersion: tls.VersionTLS12, SessionTicketsDisabled: true}
 	if t.ClientCA != "" {
 		c.ClientAuth, c.ClientCAs = tls.RequireAndVerifyClientCert, x509.NewCertPool()
 		if !c.ClientCAs.AppendCertsFromPEM([]byte(t.ClientCA)) {

@@ -10,6 +10,7 @@ import (
 	"encoding/pem"
 	"math/big"
 	"net"
+	"strings"
 	"testing"
 	"time"
 )
@@ -61,3 +62,26 @@ func TestTLS(t *testing.T) {
 	c.send("two\n")
 	h.await("one", "two")
 }
+
+func TestTLSPeerThatNeverReadsLosesNothingByClosing(t *testing.T) {
+	cert, key := certificate(t)
+	address := freeAddress(t)
+	h := stalled(t, `"listen":%q,"tls":{"cert":%q,"key":%q}`, address, cert, key)
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM([]byte(cert))
+	raw := dial(t, "tcp", address)
+	c := tls.Client(exactReads{raw}, &tls.Config{RootCAs: roots, ServerName: "127.0.0.1", ClientSessionCache: tls.NewLRUClientSessionCache(1)})
+	const records = 3000 // more than the receiver's buffer holds
+	_ = raw.Conn.(*net.TCPConn).SetWriteBuffer(1 << 20)
+	(&client{Conn: c, t: t}).send(strings.Repeat(strings.Repeat("x", 99)+"\n", records))
+	c.Close()
+	wait := h.drain()
+	h.resumeCredit()
+	wait()
+	h.wantCleanEnd(records)
+}
+
+// exactReads does not read ahead, like OpenSSL.
+type exactReads struct{ net.Conn }
+
+func (c exactReads) Read(b []byte) (int, error) { return c.Conn.Read(b[:1]) }
