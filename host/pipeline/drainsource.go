@@ -8,7 +8,7 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-var errDrainTimeout = errors.New("a fifth of shutdown_timeout has passed: raise it, or stop the senders first")
+var errDrainTimeout = errors.New("a fifth of shutdown_timeout has passed: raise it if the sink was working and the senders had finished")
 
 // requestStop begins a stop without an error. A stop takes no more batches, so a
 // source that cannot read them again is drained first.
@@ -28,7 +28,7 @@ func (e *env) drainSource(src *source) {
 	ctx, cancel := context.WithTimeoutCause(src.life, e.cfg.ShutdownTimeout/5, errDrainTimeout)
 	defer cancel()
 	if err := src.reader.(sdk.Drainer).Drain(ctx); err != nil {
-		e.log.Warn("the source was not read to its end; what it still holds is lost", "error", err)
+		e.log.Warn("the source was not read to its end; any records that it still holds are lost", "error", err)
 	}
 	e.box.post(func() { e.stop(nil) })
 }

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// The first peer keeps the only seat until the stop, so all records are still in the kernel by then.
+// The first peer keeps the only seat until the stop, so the others' records are still in the kernel by then.
 func TestGracefulStopKeepsWhatPeersHaveWritten(t *testing.T) {
 	t.Parallel()
 	const peers, each = 20, 100
@@ -27,7 +27,10 @@ func TestGracefulStopKeepsWhatPeersHaveWritten(t *testing.T) {
 		h.Eventually("a connection", func() bool { c, _ = net.Dial("tcp", address); return c != nil })
 		return c
 	}
-	defer connect().Close()
+	first := connect()
+	defer first.Close()
+	fmt.Fprintln(first, "first")
+	h.Eventually("the first record", func() bool { return lastValue(t, lake) == "first" })
 	for range peers {
 		c := connect()
 		if _, err := io.WriteString(c, strings.Repeat("record\n", each)); err != nil {
@@ -36,7 +39,7 @@ func TestGracefulStopKeepsWhatPeersHaveWritten(t *testing.T) {
 		c.Close()
 	}
 	h.Stop()
-	if got := len(rows(t, lake)); got != peers*each {
+	if got := len(rows(t, lake)) - 1; got != peers*each {
 		t.Errorf("%d of %d records are there\n%s", got, peers*each, h.Said())
 	}
 }

@@ -86,18 +86,27 @@ func (r *reader) attend(ctx context.Context, c net.Conn) {
 // talk secures the connection and reads from it.
 func (r *reader) talk(ctx context.Context, cancel context.CancelFunc, c net.Conn) error {
 	p := newPeer(r, c)
-	if r.tls != nil {
-		secured := tls.Server(c, r.tls)
-		hello, stop := context.WithTimeout(ctx, r.set.HandshakeTimeout)
-		defer stop()
-		if err := secured.HandshakeContext(hello); err != nil {
-			return fmt.Errorf("TLS: %w", asProbe(err))
-		}
-		p.conn = secured
-	}
 	if !r.set.Resume {
 		defer p.dismissOnDrain(ctx, c)()
+	}
+	if err := p.secure(ctx); err != nil {
+		return fmt.Errorf("TLS: %w", asProbe(err))
+	}
+	if !r.set.Resume {
 		return p.stream(ctx)
 	}
 	return p.resume(ctx, cancel)
+}
+
+func (p *peer) secure(ctx context.Context) error {
+	if p.tls == nil {
+		return nil
+	}
+	secured := tls.Server(p.conn, p.tls)
+	p.conn = secured
+	ctx, cancel := context.WithTimeout(ctx, p.set.HandshakeTimeout)
+	defer cancel()
+	p.reading.Store(true)
+	defer p.reading.Store(false)
+	return secured.HandshakeContext(ctx)
 }

@@ -22,15 +22,15 @@ func (r *reader) Drain(ctx context.Context) error {
 	}
 }
 
-// dismissOnDrain takes the connection below TLS: an alert, like any data, would
-// reset a peer that has closed, and so discard what it has not sent yet.
+// dismissOnDrain shuts down reading, which on Linux keeps what has arrived. For TCP
+// that loses what is on its way, so the peer gets time to finish. It is sent no
+// end-of-file meanwhile: socat would stop early and report success.
 func (p *peer) dismissOnDrain(ctx context.Context, c net.Conn) (stop func() bool) {
 	return context.AfterFunc(p.intake, func() {
 		switch c := c.(type) {
 		case *net.UnixConn:
-			_ = c.CloseRead() // Linux keeps what has arrived
+			_ = c.CloseRead()
 		case *net.TCPConn:
-			_ = c.CloseWrite()
 			if p.outstays(ctx) {
 				p.cutOff.Add(1)
 				_ = c.CloseRead()
@@ -39,10 +39,15 @@ func (p *peer) dismissOnDrain(ctx context.Context, c net.Conn) (stop func() bool
 	})
 }
 
-// outstays reports whether the peer uses up the patience before its connection ends.
+// shareOfPatience is less while others wait for a seat, so that they get their turn.
+func (r *reader) shareOfPatience() time.Duration {
+	return patience / time.Duration(1+r.queued.Load()/int64(cap(r.seats)))
+}
+
+// outstays reports whether the peer uses up its share before its connection ends.
 func (p *peer) outstays(ctx context.Context) bool {
 	const sample = 10 * time.Millisecond
-	for waited := time.Duration(0); waited < patience; {
+	for waited := time.Duration(0); waited < p.shareOfPatience(); {
 		select {
 		case <-ctx.Done():
 			return false

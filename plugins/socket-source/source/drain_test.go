@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -85,7 +86,10 @@ func TestDrainLetsATCPPeerFinish(t *testing.T) {
 	c := dial(t, "tcp", address)
 	c.send("begun ")
 	wait := h.drain()
-	c.expectEnd()
+	_ = c.SetReadDeadline(time.Now().Add(100 * time.Millisecond))
+	if _, err := c.in.ReadByte(); !os.IsTimeout(err) {
+		t.Fatalf("the peer read %v, and may take that for success", err)
+	}
 	c.send("and ended\nlast\n")
 	c.Close()
 	h.resumeCredit()
@@ -104,14 +108,37 @@ func TestDrainCutsOffATCPPeerThatStays(t *testing.T) {
 	h.awaitLog("connected=1 unconfirmed_records=0")
 }
 
-func TestWaitingForTheHostCostsAPeerNoPatience(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		ctx, cancel := context.WithTimeout(t.Context(), 10*patience)
-		defer cancel()
-		if new(peer).outstays(ctx) {
-			t.Error("a peer that nobody reads from was cut off")
-		}
-	})
+func TestDrainCutsOffAPeerThatNeverSaysHello(t *testing.T) {
+	cert, key := certificate(t)
+	address := freeAddress(t)
+	h := stalled(t, `"listen":%q,"handshake_timeout":"5m","tls":{"cert":%q,"key":%q}`, address, cert, key)
+	dial(t, "tcp", address)
+	h.drain()()
+	h.awaitLog("connected=1")
+}
+
+func TestPatience(t *testing.T) {
+	const never = time.Minute
+	for name, c := range map[string]struct {
+		reading bool
+		queued  int64
+		want    time.Duration
+	}{
+		"a silent peer":           {true, 0, time.Second},
+		"three wait for its seat": {true, 6, time.Second / 4},
+		"the host is slow":        {false, 6, never},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, cancel := context.WithTimeout(t.Context(), never)
+			defer cancel()
+			p, began := newPeer(&reader{seats: make(chan struct{}, 2)}, nil), time.Now()
+			p.reading.Store(c.reading)
+			p.queued.Store(c.queued)
+			if cut := p.outstays(ctx); cut != (c.want != never) || time.Since(began) != c.want {
+				t.Errorf("%s: cut off: %t, after %v", name, cut, time.Since(began))
+			}
+		})
+	}
 }
 
 func TestDrainDoesNotWaitForTheAddress(t *testing.T) {

@@ -29,6 +29,7 @@ type reader struct {
 	seats   chan struct{}
 	speaker speaker
 	peers   atomic.Int64 // that are being read from
+	queued  atomic.Int64 // peers that wait for a seat in a drain
 	cutOff  atomic.Int64 // peers that were given up on at the end
 
 	intake    context.Context // ends with Drain or Close

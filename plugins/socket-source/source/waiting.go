@@ -19,7 +19,9 @@ func (r *reader) attendWaiting(ctx context.Context, l listener) {
 	if err != nil {
 		r.log.Warn("peers that wait to be accepted are disconnected, and what they sent is lost", "error", err)
 	}
-	for _, c := range waiting {
+	defer r.queued.Store(0)
+	for i, c := range waiting {
+		r.queued.Store(int64(len(waiting) - i))
 		if ctx.Err() == nil && r.takeSeat(ctx) {
 			r.wg.Go(func() { r.attend(ctx, c) })
 		} else {
