@@ -25,8 +25,8 @@ func (s *sourceSession) Drain(ctx context.Context) error {
 
 // settleBatches waits until the host has taken the batches that an answer has overtaken.
 func (s *sourceSession) settleBatches(ctx context.Context) error {
-	taken := make(chan struct{})
-	if err := s.data.put(func(context.Context) error { close(taken); return nil }); err != nil {
+	taken, err := s.data.mark()
+	if err != nil {
 		return err
 	}
 	select {

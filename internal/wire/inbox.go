@@ -63,3 +63,9 @@ func (i *inbox) run(ctx context.Context) error {
 		}
 	}
 }
+
+// mark returns a channel that is closed once everything put so far has been handled.
+func (i *inbox) mark() (<-chan struct{}, error) {
+	reached := make(chan struct{})
+	return reached, i.put(func(context.Context) error { close(reached); return nil })
+}

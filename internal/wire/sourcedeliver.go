@@ -79,8 +79,8 @@ func (s *sourceSession) revoking(m *twgpb.Revoking) error {
 	runs := m.GetRuns()
 	deadline := time.Now().Add(time.Duration(max(m.GetDeadlineMs(), 0)) * time.Millisecond)
 	v := s.revoke.begin(runs)
-	taken := make(chan struct{})
-	if err := s.data.put(func(context.Context) error { close(taken); return nil }); err != nil {
+	taken, err := s.data.mark()
+	if err != nil {
 		return err
 	}
 	return s.control.put(func(context.Context) error {

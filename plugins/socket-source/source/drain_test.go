@@ -6,6 +6,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -115,6 +116,21 @@ func TestDrainCutsOffAPeerThatNeverSaysHello(t *testing.T) {
 	dial(t, "tcp", address)
 	h.drain()()
 	h.awaitLog("connected=1")
+}
+
+func TestDrainCountsThePeersThatShareItsPatience(t *testing.T) {
+	address := freeAddress(t)
+	h := stalled(t, `"listen":%q,"max_connections":1`, address)
+	for range 4 {
+		dial(t, "tcp", address)
+	}
+	h.drain()
+	queued := &h.reader.(*reader).queued
+	for end := time.Now().Add(10 * time.Second); queued.Load() != 3; runtime.Gosched() {
+		if time.Now().After(end) {
+			t.Fatalf("%d peers wait for the seat, want 3", queued.Load())
+		}
+	}
 }
 
 func TestPatience(t *testing.T) {
