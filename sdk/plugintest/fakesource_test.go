@@ -55,7 +55,7 @@ func (s *fakeSource) Configure(set sdk.Settings) (sdk.Capabilities, sdk.Diagnost
 	if _, err := os.Stat(s.Dir); err != nil && s.wrong("connects") {
 		diags.Errorf("dir", "It is not there", "Make it.")
 	}
-	caps := sdk.Capabilities{Position: sdk.PositionBroker, Origin: sdk.OriginReplayable}
+	caps := sdk.Capabilities{Position: sdk.PositionBroker, Origin: sdk.OriginReplayable, Drains: true}
 	if s.wrong("store", "remembers") { // the first is nothing wrong
 		caps.Position = sdk.PositionStore
 	}

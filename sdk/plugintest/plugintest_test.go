@@ -185,7 +185,7 @@ func TestWrongSourcesFail(t *testing.T) {
 		{"", "greedy", "credit"}, {"liar", "", "commit"}, {"remembers", "", "store-position"}, {"goeson", "", "drop"}, {"forgetscommit", "", "restart"}, {"oldruns", "", "new-run"},
 		{"startsany", "", "unassigned"}, {"zero", "", "resolve"}, {"repositions", "", "gap"}, {"stopfails", "", "stop"},
 		{"snatches", "", "revoke"}, {"stops", "", "ping"}, {"clings", "", "orphan"}, {"", "immortal", "orphan"},
-		{"interruptible", "", "signals"},
+		{"interruptible", "", "signals"}, {"hasty", "", "drain"}, {"spills", "", "drain"}, {"lingers", "", "drain-stop"},
 	}
 	for _, c := range cases {
 		t.Run(c.wrong+c.raw, func(t *testing.T) {

@@ -22,6 +22,8 @@ var sourceCases = []testCase[*sourceRig]{
 	{"resolve", "Resolve answers with positions: earliest and latest. It moves nothing.", hasRecords, sourceResolve},
 	{"gap", "A position that cannot be read is a Gap of its run; the source does not reposition itself, and waits for a new Start.", again, sourceGap},
 	{"stop", "Stop while busy: Stopped within the deadline, and nothing is reported after it.", nil, sourceStop},
+	{"drain", "Drained follows the last batch, and Commit is served after it; what was not delivered is left for the next process.", drains, sourceDrain},
+	{"drain-stop", "Stop is answered while Drain waits for credit.", drains, sourceDrainStop},
 	{"revoke", "Revoking waits for Drop, and Commit is served meanwhile; who gets the stream begins at that position.", broker, sourceRevoke},
 	{"signals", "SIGINT is the host's to act on; SIGTERM ends the session in good order, and the process.", nil, sourceSignals},
 	{"ping", "A source without work lives as long as pings are answered.", nil, sourcePing},
