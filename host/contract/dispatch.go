@@ -99,7 +99,7 @@ func (b *builder) claim() (claim, *verdict) {
 	if b.when == nil {
 		return claims, nil
 	}
-	holds, err := b.reader.conditions.Test(b.when)
+	holds, err := b.reader.conditions.Match(b.when)
 	switch {
 	case holds:
 		return claims, nil

@@ -2,6 +2,7 @@
 package expr
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -20,6 +21,7 @@ const costLimit = 100_000
 
 var library = sync.OnceValues(func() (*cel.Env, error) {
 	return cel.NewEnv(append(decimalFunctions(), dateFunction(), nullConstant(),
+		guardFunction(notNull, isNull), guardFunction(noNullElement, hasNullElement),
 		cel.OptionalTypes(), ext.Strings(), ext.Math(), cel.CrossTypeNumericComparisons(true),
 		cel.ASTValidators(cel.ValidateDurationLiterals(), cel.ValidateTimestampLiterals(), cel.ValidateRegexLiterals()),
 	)...)
@@ -83,20 +85,35 @@ func firstIssue(text string, issues *cel.Issues) *Error {
 }
 
 func plan(env *cel.Env, ast *cel.Ast, variables []sdk.Column) (*Program, *Error) {
-	options := []cel.ProgramOption{cel.EvalOptions(cel.OptOptimize)}
 	estimate, err := env.EstimateCost(ast, anySize{})
 	if err == nil && estimate.Min > costLimit {
 		return nil, wholeError("the expression takes at least %d steps, and the limit is %d", estimate.Min, costLimit)
 	}
-	if multipliesWork(ast) { // counting is slow, so only where it can matter
-		options = append(options, cel.CostLimit(costLimit))
-	}
-	program, err := env.Program(ast, options...)
-	if err != nil {
+	program, err := limitedProgram(env, ast, costLimit)
+	guarded, guardErr := guardedProgram(env, ast.Source().Content())
+	if err = cmp.Or(err, guardErr); err != nil {
 		return nil, wholeError("%v", err)
 	}
 	t := translator{ast.NativeRep(), variables, inputs(ast, variables)}
-	return &Program{program: program, inputs: t.inputs, direct: t.condition(t.tree.Expr())}, nil
+	return &Program{program: program, guarded: guarded, inputs: t.inputs, direct: t.condition(t.tree.Expr())}, nil
+}
+
+func limitedProgram(env *cel.Env, ast *cel.Ast, steps uint64) (cel.Program, error) {
+	options := []cel.ProgramOption{cel.EvalOptions(cel.OptOptimize)}
+	if multipliesWork(ast) { // counting is slow, so only where it can matter
+		options = append(options, cel.CostLimit(steps))
+	}
+	return env.Program(ast, options...)
+}
+
+// guardedProgram has a higher limit, because the guards count as steps.
+func guardedProgram(env *cel.Env, text string) (cel.Program, error) {
+	ast, issues := check(env, text)
+	if err := issues.Err(); err != nil {
+		return nil, err
+	}
+	addGuards(ast.NativeRep())
+	return limitedProgram(env, ast, 10*costLimit)
 }
 
 func inputs(ast *cel.Ast, variables []sdk.Column) map[string]int {

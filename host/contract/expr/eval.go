@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"iter"
 	"maps"
-	"slices"
-	"strings"
 
 	"cel.dev/cel-go/cel"
 	"cel.dev/cel-go/common/types"
@@ -20,6 +18,7 @@ type Val = ref.Val
 // Program is a checked expression, for any number of goroutines.
 type Program struct {
 	program cel.Program
+	guarded cel.Program // fails with ErrNull at a null operand
 	inputs  map[string]int
 	direct  term[bool]
 }
@@ -42,7 +41,6 @@ type Evaluator struct {
 	inputs  map[string]int
 	cache   map[int]Val
 	unknown bool
-	null    string
 }
 
 // NewEvaluator takes variables from lookUp, which returns nil for one without a value.
@@ -59,47 +57,30 @@ func (e *Evaluator) Test(p *Program) (bool, error) {
 	return false, fmt.Errorf("the result is %s, not a bool", result.Type().TypeName())
 }
 
+// Match is Test for a condition that often fails. It saves looking for an ErrNull.
+func (e *Evaluator) Match(p *Program) (bool, error) {
+	result, err := e.run(p, false)
+	return result == types.True, err
+}
+
 // Eval evaluates an expression.
-func (e *Evaluator) Eval(p *Program) (Val, error) {
-	e.inputs, e.unknown, e.null = p.inputs, false, ""
+func (e *Evaluator) Eval(p *Program) (Val, error) { return e.run(p, true) }
+
+func (e *Evaluator) run(p *Program, findNull bool) (Val, error) {
+	e.inputs, e.unknown = p.inputs, false
 	defer clear(e.cache)
 	result, _, err := p.program.Eval((*activation)(e))
-	if err != nil {
-		return nil, e.explain(err)
+	switch _, cut := errors.AsType[interpreter.EvalCancelledError](err); {
+	case err == nil:
+		return result, nil
+	case cut:
+		return nil, ErrCost
+	case e.unknown:
+		return nil, ErrUnknown
+	case findNull:
+		return nil, e.blameNull(p, err)
 	}
-	return result, nil
-}
-
-func (e *Evaluator) explain(err error) error {
-	if _, ok := errors.AsType[interpreter.EvalCancelledError](err); ok {
-		return ErrCost
-	}
-	if e.unknown {
-		return ErrUnknown
-	}
-	// CEL has no error of its own for null.
-	if text := strings.ToLower(err.Error()); e.null != "" && (strings.Contains(text, "no such") || strings.Contains(text, "null")) {
-		return fmt.Errorf("%w: test for %s == null first", ErrNull, e.null)
-	}
-	if strings.Contains(err.Error(), "no such") && slices.ContainsFunc(slices.Collect(maps.Values(e.cache)), hasNull) {
-		return fmt.Errorf("%w: test fields and elements for null first", ErrNull)
-	}
-	return err
-}
-
-// hasNull looks into lists and structs, but not into objects of JSON, where a
-// value of another type is as likely a cause.
-func hasNull(v Val) bool {
-	if _, json := v.(*object); json {
-		return false
-	}
-	switch members := v.Value().(type) {
-	case []Val:
-		return slices.ContainsFunc(members, hasNull)
-	case map[Val]Val:
-		return slices.ContainsFunc(slices.Collect(maps.Values(members)), hasNull)
-	}
-	return v.Type() == types.NullType
+	return nil, err
 }
 
 type activation Evaluator
@@ -112,9 +93,6 @@ func (a *activation) ResolveName(name string) (any, bool) {
 		return nil, false
 	}
 	v := a.variable(i)
-	if _, null := v.(types.Null); null {
-		a.null = name
-	}
 	a.unknown = a.unknown || v == nil
 	return v, v != nil
 }
