@@ -45,6 +45,12 @@ func TestOperandsOfUnknownType(t *testing.T) {
 		"j.?none == optional.of(price)":                         "false",
 		"j == j && j.?none == j.?other":                         "true",
 		"'two' in j && !('three' in j)":                         "true",
+		"optional.ofNonZeroValue(price - 2).hasValue()":         "false",
+		"optional.ofNonZeroValue(price).hasValue()":             "true",
+		"optional.ofNonZeroValue(j.empty).hasValue()":           "false",
+		"optional.ofNonZeroValue(j).hasValue()":                 "true",
+		"math.abs(-price) == price && math.abs(-j.two) == 2":    "true",
+		"math.abs(-j.fraction) == j.fraction":                   "true",
 		"2 in j.two":                                            "no such overload",
 		"2 != j.none":                                           "no such key: none",
 	} {
@@ -59,7 +65,7 @@ func TestSearchingAListCountsItsLength(t *testing.T) {
 
 func wantCondition(t *testing.T, condition, want string) {
 	t.Helper()
-	const record = `{"n":1,"price":2,"j":{"two":2,"text":"1.5","whole":9007199254740993.0,"fraction":9007199254740993.5}}`
+	const record = `{"n":1,"price":2,"j":{"two":2,"empty":{},"text":"1.5","whole":9007199254740993.0,"fraction":9007199254740993.5}}`
 	s := plain("n int32", "price decimal(9,2)", "j json", "v bool; expr "+condition)
 	if got, _ := outcomes(setOf(s).NewConverter(Append), record); !strings.HasSuffix(got[0], " "+want) {
 		t.Errorf("%s: got %s, want %s", condition, got[0], want)

@@ -74,7 +74,7 @@ func firstIssue(text string, issues *cel.Issues) *Error {
 	first := issues.Errors()[0]
 	e := &Error{Message: strings.TrimSuffix(first.Message, " (in container '')"), Offset: -1}
 	if strings.Contains(e.Message, "overload") && strings.Contains(e.Message, "decimal") {
-		e.Message += "; convert with decimal(x) or double(x)"
+		e.Message += "; convert with " + conversionsFor(e.Message)
 	}
 	lines := strings.SplitAfter(text, "\n")
 	if n := first.Location.Line() - 1; n >= 0 && n < len(lines) {
@@ -82,6 +82,13 @@ func firstIssue(text string, issues *cel.Issues) *Error {
 		e.Offset = len(strings.Join(lines[:n], "")) + len(string(line[:min(max(first.Location.Column(), 0), len(line))]))
 	}
 	return e
+}
+
+func conversionsFor(mismatch string) string {
+	if strings.Contains(mismatch, "'math.") {
+		return "double(x)"
+	}
+	return "decimal(x) or double(x)"
 }
 
 func plan(env *cel.Env, ast *cel.Ast, variables []sdk.Column) (*Program, *Error) {

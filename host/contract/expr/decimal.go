@@ -34,8 +34,9 @@ func (d decimal) String() string {
 	return d.r.FloatString(digits)
 }
 
-func (d decimal) Type() ref.Type { return decimalType }
-func (d decimal) Value() any     { return d.r }
+func (d decimal) Type() ref.Type    { return decimalType }
+func (d decimal) Value() any        { return d.r }
+func (d decimal) IsZeroValue() bool { return d.r.Sign() == 0 }
 
 func (d decimal) ConvertToNative(t reflect.Type) (any, error) {
 	return nil, fmt.Errorf("a decimal is no %s", t)
@@ -112,6 +113,8 @@ func parseDecimal(text string) Val {
 	r, _ := new(big.Rat).SetString(text)
 	return decimal{r}
 }
+
+func abs(v Val) Val { return decimal{new(big.Rat).Abs(v.(decimal).r)} }
 
 // round rounds halves away from zero.
 func round(v, places Val) Val {

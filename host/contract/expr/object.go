@@ -64,6 +64,7 @@ func (o *object) Value() any                                  { return o.whole()
 func (o *object) Contains(key Val) Val                        { return o.whole().Contains(key) }
 func (o *object) Get(key Val) Val                             { return o.whole().Get(key) }
 func (o *object) Size() Val                                   { return o.whole().Size() }
+func (o *object) IsZeroValue() bool                           { return o.Size() == types.IntZero }
 func (o *object) Equal(other Val) Val                         { return o.whole().Equal(other) }
 func (o *object) ConvertToType(t ref.Type) Val                { return o.whole().ConvertToType(t) }
 func (o *object) ConvertToNative(t reflect.Type) (any, error) { return o.whole().ConvertToNative(t) }

@@ -14,6 +14,7 @@ func decimalFunctions() []cel.EnvOption {
 		cel.Function("decimal", cel.Overload("decimal_to_decimal", []*cel.Type{decimalType}, decimalType, cel.UnaryBinding(toDecimal))),
 		cel.Function(operators.Negate, cel.Overload("negate_decimal", []*cel.Type{decimalType}, decimalType)),
 		cel.Function("round", cel.Overload("round_decimal", []*cel.Type{decimalType, cel.IntType}, decimalType, cel.BinaryBinding(round))),
+		cel.Function("math.abs", cel.Overload("math_abs_decimal", []*cel.Type{decimalType}, decimalType, cel.UnaryBinding(abs))),
 		arithmetic(operators.Add, decimal.Add),
 		arithmetic(operators.Subtract, decimal.Subtract),
 		arithmetic(operators.Multiply, decimal.Multiply),
