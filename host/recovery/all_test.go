@@ -39,7 +39,7 @@ func TestAllGoesOnAfterAFailure(t *testing.T) {
 	for _, c := range []struct {
 		fails, calls int
 		err, want    error
-	}{{0, 1, nil, nil}, {2, 3, away, nil}, {9, 3, away, away}, {9, 1, broken, broken}} {
+	}{{0, 1, nil, nil}, {2, 3, away, nil}, {5, 6, away, nil}, {9, 6, away, away}, {9, 1, broken, broken}} {
 		synctest.Test(t, func(t *testing.T) {
 			store := &shaky{fails: c.fails, err: c.err}
 			w := New(Config{Lane: "copy", Store: store, LeaseTTL: time.Second, Interval: time.Second, Logger: slog.New(slog.DiscardHandler)})

@@ -13,6 +13,9 @@ import (
 
 var backoff = sinksession.Backoff{Max: 30 * time.Second}
 
+// leastRetryTime outlasts the plugins of a killed host, which keep their locks for two seconds.
+const leastRetryTime = 3 * time.Second
+
 // Run plans and rebuilds windows until ctx ends or the worker is stopped.
 func (r *Worker) Run(ctx context.Context) {
 	defer r.Leave(ctx)
@@ -47,7 +50,7 @@ func (r *Worker) announceRetry(err error, delay time.Duration) {
 // All rebuilds until nothing is missing, and returns the number of windows it worked
 // on. It waits once for the leases of stalled windows and other hosts to expire. It
 // retries transient errors, such as a plugin restart, and gives up after three
-// without progress.
+// without progress, but not before leastRetryTime.
 func (r *Worker) All(ctx context.Context) (windows int, err error) {
 	defer r.Leave(ctx)
 	began, fails := time.Now(), 0
@@ -58,8 +61,9 @@ func (r *Worker) All(ctx context.Context) (windows int, err error) {
 			fails = 0
 		}
 		b, overdue := r.Backlog(), time.Since(began) > 3*r.cfg.LeaseTTL
+		patient := fails < 2 || time.Since(began) < leastRetryTime
 		switch {
-		case err != nil && fails < 2 && ctx.Err() == nil && !r.stopping() && sdk.KindOf(err) == sdk.KindRetryable:
+		case err != nil && patient && ctx.Err() == nil && !r.stopping() && sdk.KindOf(err) == sdk.KindRetryable:
 			fails++
 			r.log.Warn("recovery failed; trying again", "error", err, "in", backoff.Delay(fails))
 			if !sinksession.PauseOrStop(ctx, r.cfg.Stop, backoff.Delay(fails)) {
