@@ -22,7 +22,7 @@ func TestCalculatingWithNullGivesNull(t *testing.T) {
 }
 
 func TestAHarmlessNullHidesNoFailure(t *testing.T) {
-	failures := map[string]string{"j.missing + n": "no such key: missing", "j.i * 1.5": "no such overload", "decimal(j.word)": `"null" is no decimal`}
+	failures := map[string]string{"j.missing + n": "no such key: missing", "j.i * 1.5": "wrong type; convert it", "decimal(j.word)": `"null" is no decimal`}
 	for _, harmless := range []string{
 		"n == null", "n != 1", "n != j.i", "!(n in [1])", "!(n in [j.i])", "!(1 in [n])", "n > 0 || true", "!(b && false)", "(true ? n : 1) == null",
 		"dyn(n) == null", "type(n) != int", "!has(s.x)", "!s.?x.hasValue()", "!j.z[?'x'].hasValue()", "!j.?z.x.hasValue()",

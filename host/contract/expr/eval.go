@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"iter"
 	"maps"
+	"strings"
 
 	"cel.dev/cel-go/cel"
 	"cel.dev/cel-go/common/types"
@@ -78,9 +79,16 @@ func (e *Evaluator) run(p *Program, findNull bool) (Val, error) {
 	case e.unknown:
 		return nil, ErrUnknown
 	case findNull:
-		return nil, e.blameNull(p, err)
+		return nil, adviseOnTypes(e.blameNull(p, err))
 	}
 	return nil, err
+}
+
+func adviseOnTypes(err error) error {
+	if strings.HasPrefix(err.Error(), "no such overload") {
+		return fmt.Errorf("an operand has the wrong type; convert it, as in double(j.x) * 2.0: %w", err)
+	}
+	return err
 }
 
 type activation Evaluator
