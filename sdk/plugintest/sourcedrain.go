@@ -27,9 +27,8 @@ func sourceDrain(r *sourceRig) {
 func sourceDrainStop(r *sourceRig) {
 	m := r.join()
 	m.starve(plain(0, 1000))
-	answer := m.beginDrain()
+	m.beginDrain()
 	m.close()
-	<-answer
 }
 
 // starve starts a run that has credit for only the first frame of recs.
