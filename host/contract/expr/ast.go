@@ -74,8 +74,8 @@ func mayHoldDecimal(t *types.Type) bool {
 
 // multipliesWork reports whether an expression can do more than pass over its
 // inputs a fixed number of times.
-func multipliesWork(checked *cel.Ast) (found bool) {
-	ast.PostOrderVisit(checked.NativeRep().Expr(), ast.NewExprVisitor(func(e ast.Expr) {
+func multipliesWork(tree *ast.AST) (found bool) {
+	ast.PostOrderVisit(tree.Expr(), ast.NewExprVisitor(func(e ast.Expr) {
 		name := e.AsCall().FunctionName()
 		found = found || e.Kind() == ast.ComprehensionKind || name == "replace" || name == "join"
 	}))

@@ -2,7 +2,6 @@
 package expr
 
 import (
-	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -96,31 +95,16 @@ func plan(env *cel.Env, ast *cel.Ast, variables []sdk.Column) (*Program, *Error)
 	if err == nil && estimate.Min > costLimit {
 		return nil, wholeError("the expression takes at least %d steps, and the limit is %d", estimate.Min, costLimit)
 	}
-	program, err := limitedProgram(env, ast, costLimit)
-	guarded, guardErr := guardedProgram(env, ast.Source().Content())
-	if err = cmp.Or(err, guardErr); err != nil {
+	p, err := newProgram(env, ast.NativeRep(), inputs(ast, variables))
+	if err == nil {
+		err = p.split(env, ast.NativeRep())
+	}
+	if err != nil {
 		return nil, wholeError("%v", err)
 	}
-	t := translator{ast.NativeRep(), variables, inputs(ast, variables)}
-	return &Program{program: program, guarded: guarded, inputs: t.inputs, direct: t.condition(t.tree.Expr())}, nil
-}
-
-func limitedProgram(env *cel.Env, ast *cel.Ast, steps uint64) (cel.Program, error) {
-	options := []cel.ProgramOption{cel.EvalOptions(cel.OptOptimize)}
-	if multipliesWork(ast) { // counting is slow, so only where it can matter
-		options = append(options, cel.CostLimit(steps))
-	}
-	return env.Program(ast, options...)
-}
-
-// guardedProgram has a higher limit, because the guards count as steps.
-func guardedProgram(env *cel.Env, text string) (cel.Program, error) {
-	ast, issues := check(env, text)
-	if err := issues.Err(); err != nil {
-		return nil, err
-	}
-	addGuards(ast.NativeRep())
-	return limitedProgram(env, ast, 10*costLimit)
+	t := translator{ast.NativeRep(), variables, p.inputs}
+	p.direct = t.condition(t.tree.Expr())
+	return p, nil
 }
 
 func inputs(ast *cel.Ast, variables []sdk.Column) map[string]int {

@@ -3,11 +3,8 @@ package expr
 import (
 	"errors"
 	"fmt"
-	"iter"
-	"maps"
 	"strings"
 
-	"cel.dev/cel-go/cel"
 	"cel.dev/cel-go/common/types"
 	"cel.dev/cel-go/common/types/ref"
 	"cel.dev/cel-go/interpreter"
@@ -15,17 +12,6 @@ import (
 
 // Val is a value of CEL.
 type Val = ref.Val
-
-// Program is a checked expression, for any number of goroutines.
-type Program struct {
-	program cel.Program
-	guarded cel.Program // fails with ErrNull at a null operand
-	inputs  map[string]int
-	direct  term[bool]
-}
-
-// Inputs are the numbers of the variables that p names.
-func (p *Program) Inputs() iter.Seq[int] { return maps.Values(p.inputs) }
 
 var (
 	// ErrUnknown says that the result depends on a variable that has no value.
@@ -52,10 +38,23 @@ func NewEvaluator(lookUp func(i int) Val) *Evaluator {
 // Test evaluates a condition.
 func (e *Evaluator) Test(p *Program) (bool, error) {
 	result, err := e.Eval(p)
+	if errors.Is(err, ErrUnknown) {
+		return false, e.testConjuncts(p)
+	}
 	if holds, ok := result.(types.Bool); ok || err != nil {
 		return bool(holds), err
 	}
 	return false, fmt.Errorf("the result is %s, not a bool", result.Type().TypeName())
+}
+
+// testConjuncts returns ErrUnknown unless a part of p fails that needs nothing unknown.
+func (e *Evaluator) testConjuncts(p *Program) error {
+	for _, part := range p.conjuncts {
+		if _, err := e.Test(part); err != nil && !errors.Is(err, ErrUnknown) {
+			return err
+		}
+	}
+	return ErrUnknown
 }
 
 // Match is Test for a condition that often fails. It saves looking for an ErrNull.

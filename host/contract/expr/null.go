@@ -56,8 +56,8 @@ type guard struct {
 	function, advice string
 }
 
-// addGuards changes a checked tree.
-func addGuards(tree *ast.AST) {
+func withGuards(checked *ast.AST) *ast.AST {
+	tree := ast.Copy(checked)
 	var guards []guard
 	ast.PostOrderVisit(tree.Expr(), ast.NewExprVisitor(func(e ast.Expr) {
 		for _, operand := range strictOperands(e) {
@@ -66,14 +66,15 @@ func addGuards(tree *ast.AST) {
 			}
 		}
 	}))
-	unused := ast.MaxID(tree)
+	const unused = 1 << 32 // by any part of the expression that tree comes from
 	for i, g := range guards {
 		g.insert(tree, unused+2*int64(i))
 	}
+	return tree
 }
 
 func newGuard(tree *ast.AST, e, operand ast.Expr) guard {
-	if slices.Contains([]string{"join", "math.@min", "math.@max"}, e.AsCall().FunctionName()) {
+	if slices.Contains([]string{"join", "math.@min", "math.@max", "optional.unwrap", "unwrapOpt"}, e.AsCall().FunctionName()) {
 		return guard{operand, noNullElement, "test each value for null first"}
 	}
 	if text, err := parser.Unparse(operand, tree.SourceInfo()); err == nil && !strings.ContainsAny(text, "@ ") {
