@@ -51,6 +51,9 @@ func TestOperandsOfUnknownType(t *testing.T) {
 		"optional.ofNonZeroValue(j).hasValue()":                 "true",
 		"math.abs(-price) == price && math.abs(-j.two) == 2":    "true",
 		"math.abs(-j.fraction) == j.fraction":                   "true",
+		"huge == [{'a': 1}] || huge[0] == {'a': 1}":             "false",
+		"[{'a': 1}] == huge || huge[0] in [{'a': 1}]":           "false",
+		"double('NaN') < j.text":                                "cannot be ordered",
 		"2 in j.two":                                            "no such overload",
 		"2 != j.none":                                           "no such key: none",
 	} {
@@ -65,8 +68,8 @@ func TestSearchingAListCountsItsLength(t *testing.T) {
 
 func wantCondition(t *testing.T, condition, want string) {
 	t.Helper()
-	const record = `{"n":1,"price":2,"j":{"two":2,"empty":{},"text":"1.5","whole":9007199254740993.0,"fraction":9007199254740993.5}}`
-	s := plain("n int32", "price decimal(9,2)", "j json", "v bool; expr "+condition)
+	const record = `{"huge":[{"a":1e99999}],"n":1,"price":2,"j":{"two":2,"empty":{},"text":"1.5","whole":9007199254740993.0,"fraction":9007199254740993.5}}`
+	s := plain("n int32", "price decimal(9,2)", "j json", "huge json", "v bool; expr "+condition)
 	if got, _ := outcomes(setOf(s).NewConverter(Append), record); !strings.HasSuffix(got[0], " "+want) {
 		t.Errorf("%s: got %s, want %s", condition, got[0], want)
 	}

@@ -62,7 +62,8 @@ func mayMissDecimal(name string, left, right *types.Type) bool {
 	case operators.In:
 		return mayHoldDecimal(right) || mayHoldDecimal(left) && !right.IsExactType(types.NewListType(types.StringType))
 	case operators.Equals, operators.NotEquals:
-		return mayHoldDecimal(right) && !left.IsExactType(decimalType)
+		container := right.Kind() == types.ListKind || right.Kind() == types.MapKind // CEL passes over a number out of range in one
+		return mayHoldDecimal(right) && !left.IsExactType(decimalType) || mayHoldDecimal(left) && container
 	}
 	return slices.Contains(orderings, name) && right.IsExactType(types.DynType)
 }

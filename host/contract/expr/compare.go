@@ -33,7 +33,7 @@ func anyComparison(name string, op func(left, right Val) Val) cel.EnvOption {
 }
 
 func (want signs) compare(left, right Val) Val {
-	if isNaN(left) || isNaN(right) {
+	if isNaN(left) && isNumber(right) || isNumber(left) && isNaN(right) {
 		return types.False
 	}
 	result := order(left, right)
@@ -46,6 +46,14 @@ func (want signs) compare(left, right Val) Val {
 func isNaN(v Val) bool {
 	f, ok := v.(types.Double)
 	return ok && math.IsNaN(float64(f))
+}
+
+func isNumber(v Val) bool {
+	switch v.(type) {
+	case types.Int, types.Uint, types.Double, decimal:
+		return true
+	}
+	return false
 }
 
 // order asks the decimal, since CEL's values know none.

@@ -60,10 +60,26 @@ func storeList(t *value.Tree, list traits.Lister) (err error) {
 
 func storeMap(t *value.Tree, m traits.Mapper) error {
 	defer t.End(t.BeginObject())
-	for _, key := range sortedKeys(m) {
+	keys := sortedKeys(m)
+	if err := checkKeys(keys); err != nil {
+		return err
+	}
+	for _, key := range keys {
 		t.Name(keyName(key))
 		if err := Store(t, m.Get(key)); err != nil {
 			return err
+		}
+	}
+	return nil
+}
+
+func checkKeys(sorted []Val) error {
+	for i, key := range sorted {
+		if isNull(key) || types.IsError(key.ConvertToType(types.StringType)) {
+			return fmt.Errorf("a key of type %s cannot name a field", key.Type().TypeName())
+		}
+		if i > 0 && keyName(key) == keyName(sorted[i-1]) {
+			return fmt.Errorf("two keys name the field %.40q", keyName(key))
 		}
 	}
 	return nil
