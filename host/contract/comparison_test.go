@@ -61,6 +61,15 @@ func TestOperandsOfUnknownType(t *testing.T) {
 	}
 }
 
+func TestAdviceOnDecimalsNamesAConversionThatHelps(t *testing.T) {
+	for e, want := range map[string]string{"math.ceil(d)": "with double(x)", "d == 1": "with decimal(x)"} {
+		_, problems := Compile(plain("d decimal(9,2)", "v json; expr "+e), Options{})
+		if got := fmt.Sprint(problems.Err()); !strings.Contains(got, want) {
+			t.Errorf("%s: got %s, want %s", e, got, want)
+		}
+	}
+}
+
 func TestSearchingAListCountsItsLength(t *testing.T) {
 	s := plain("l list(decimal(9,2))", "v bool; expr l.all(x, x in l)")
 	expect(t, setOf(s), Append, `{"l":[1`+strings.Repeat(",1", 999)+`]} -> !more than 100000 steps`)

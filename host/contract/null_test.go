@@ -40,6 +40,12 @@ func TestAHarmlessNullHidesNoFailure(t *testing.T) {
 	}
 }
 
+func TestFindingANullDoesNotCountAgainstTheStepLimit(t *testing.T) {
+	s := plain("n int32?", "l list(int32)", "v int32?; expr l.all(x, x + x > x) ? n + 1 : 0")
+	list := "[1" + strings.Repeat(",1", 9999) + "]"
+	expect(t, setOf(s), Append, `{"l":`+list+`} -> null `+list+` null`)
+}
+
 func computeBesideNulls(e string) string {
 	s := plain("n int32?", "t string?", "b bool?", "s struct(x int32)?", "d decimal(9,2)", "l list(struct(q int32, note string))", "j json", "v json?; expr "+e)
 	got, _ := outcomes(setOf(s).NewConverter(Append), `{"d":1,"l":[{"q":1},{"q":2,"note":"b"}],"j":{"i":3,"z":null,"word":"null"}}`)
