@@ -36,6 +36,7 @@ type builder struct {
 	leftovers   leftovers
 	dialect     column.Dialect
 	placeholder *placeholder
+	withholding *expr.Evaluator
 	scratch     value.Tree
 	evaluator   *expr.Evaluator
 	direct      expr.Row
@@ -58,7 +59,7 @@ func newBuilder(c *Contract, mode Mode, r *reader) *builder {
 	b.dialect.Decimals = c.spec.Decimals
 	b.evaluator, b.broken = expr.NewEvaluator(b.variable), brokenRules(c.spec.Rules)
 	if c.debezium() {
-		b.placeholder = newPlaceholder(c.spec.Placeholder)
+		b.placeholder, b.withholding = newPlaceholder(c.spec.Placeholder), expr.NewEvaluator(b.withheldVariable)
 	}
 	for _, f := range c.fields {
 		b.addCell(f)

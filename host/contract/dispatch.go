@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/twg-io/twg/host/contract/expr"
 	"github.com/twg-io/twg/host/contract/value"
 	"github.com/twg-io/twg/sdk"
 )
@@ -99,14 +98,5 @@ func (b *builder) claim() (claim, *verdict) {
 	if b.when == nil {
 		return claims, nil
 	}
-	holds, err := b.reader.conditions.Match(b.when)
-	switch {
-	case holds:
-		return claims, nil
-	case errors.Is(err, expr.ErrUnknown):
-		return cannotTell, b.reader.waiting()
-	case errors.Is(err, expr.ErrCost):
-		return claims, refuse(sdk.RefusedByContract, "when", err)
-	}
-	return declines, nil // also where it fails: other kinds of event have other fields
+	return b.testWhen()
 }

@@ -55,13 +55,16 @@ func computeBesideNulls(e string) string {
 func TestAnUnchangedColumnExcusesOnlyWhatItCouldDecide(t *testing.T) {
 	const passes = "1 unchanged null {}"
 	for rule, want := range map[string]string{
-		"j.x > 0 && size(s) > 0":           "!dq(r) no such key: x",
-		"id > 0 && (size(s) > 0 && n > 0)": "!test for n == null",
-		"size(s) > 0 && id / 0 > 0":        "!division by zero",
-		"(s != '' || id == 1) && j.x > 0":  "!no such key: x",
-		"size(s) > 0 && id > 0":            passes,
-		"(j.x > 0 || s != '') && id > 0":   passes,
-		"!(size(s) > 0 && j.x > 0)":        passes,
+		"j.x > 0 && size(s) > 0":                    "!dq(r) no such key: x",
+		"id > 0 && (size(s) > 0 && n > 0)":          "!test for n == null",
+		"size(s) > 0 && id / 0 > 0":                 "!division by zero",
+		"(s != '' || id == 1) && j.x > 0":           "!no such key: x",
+		"id < 0 || size(s) > 0 && j.x > 0":          "!no such key: x",
+		"(s != '' || id == 1) && id < 0 || j.x > 0": "!no such key: x",
+		"s != '' && j.x > 0 || s != '' && id > 0":   passes,
+		"size(s) > 0 && id > 0":                     passes,
+		"(j.x > 0 || s != '') && id > 0":            passes,
+		"!(size(s) > 0 && j.x > 0)":                 passes,
 	} {
 		s := changes("id int32", "s string", "n int32?", "j json")
 		s.Placeholder, s.Rules = "??", []spec.Rule{{Name: "r", Expr: rule}}

@@ -1,7 +1,6 @@
 package contract
 
 import (
-	"github.com/twg-io/twg/host/contract/expr"
 	"github.com/twg-io/twg/host/contract/value"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/frame"
@@ -75,36 +74,4 @@ func (r *record) addHeaders(t *value.Tree) {
 		t.Name(r.frame.HeaderName(h))
 		t.Plain(r.frame.HeaderValue(h))
 	}
-}
-
-// recordVariables are what when can name.
-var recordVariables = []sdk.Column{
-	{Name: "value", Type: sdk.Type{Kind: sdk.TypeJSON}},
-	{Name: "key", Type: sdk.Type{Kind: sdk.TypeJSON}},
-	{Name: "headers", Type: sdk.Type{Kind: sdk.TypeJSON}},
-	{Name: "schema", Type: sdk.Type{Kind: sdk.TypeString}},
-	{Name: "topic", Type: sdk.Type{Kind: sdk.TypeString}},
-	{Name: "partition", Type: sdk.Type{Kind: sdk.TypeInt64}},
-}
-
-func (r *reader) variable(i int) expr.Val {
-	var t value.Tree
-	switch name := recordVariables[i].Name; {
-	case name == "key":
-		if key, err := r.key(); err == nil {
-			return expr.Of(key)
-		}
-		return nil
-	case name == "headers":
-		r.addHeaders(&t)
-	case name == "topic" || name == "partition":
-		r.addFact(&t, source{origin: origins[name]}, "")
-	case r.tombstone || r.err != nil:
-		return nil
-	case name == "schema":
-		t.String(r.tree.Schema)
-	default:
-		return expr.Of(r.root)
-	}
-	return expr.Of(t.Root())
 }

@@ -20,7 +20,8 @@ const costLimit = 100_000
 
 var library = sync.OnceValues(func() (*cel.Env, error) {
 	return cel.NewEnv(append(decimalFunctions(), dateFunction(), nullConstant(),
-		guardFunction(notNull, isNull), guardFunction(noNullElement, hasNullElement),
+		nullGuardFunction(notNull, isNull), nullGuardFunction(noNullElement, hasNullElement),
+		guardFunction(needsOutline, outline), guardFunction(needsElements, elements), guardFunction(needsContent, content),
 		cel.OptionalTypes(), ext.Strings(), ext.Math(), cel.CrossTypeNumericComparisons(true),
 		cel.ASTValidators(cel.ValidateDurationLiterals(), cel.ValidateTimestampLiterals(), cel.ValidateRegexLiterals()),
 	)...)
@@ -96,9 +97,6 @@ func plan(env *cel.Env, ast *cel.Ast, variables []sdk.Column) (*Program, *Error)
 		return nil, wholeError("the expression takes at least %d steps, and the limit is %d", estimate.Min, costLimit)
 	}
 	p, err := newProgram(env, ast.NativeRep(), inputs(ast, variables))
-	if err == nil {
-		err = p.split(env, ast.NativeRep())
-	}
 	if err != nil {
 		return nil, wholeError("%v", err)
 	}

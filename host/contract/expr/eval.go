@@ -39,22 +39,16 @@ func NewEvaluator(lookUp func(i int) Val) *Evaluator {
 func (e *Evaluator) Test(p *Program) (bool, error) {
 	result, err := e.Eval(p)
 	if errors.Is(err, ErrUnknown) {
-		return false, e.testConjuncts(p)
+		return false, p.testParts(e.Test)
 	}
+	return truth(result, err)
+}
+
+func truth(result Val, err error) (bool, error) {
 	if holds, ok := result.(types.Bool); ok || err != nil {
 		return bool(holds), err
 	}
 	return false, fmt.Errorf("the result is %s, not a bool", result.Type().TypeName())
-}
-
-// testConjuncts returns ErrUnknown unless a part of p fails that needs nothing unknown.
-func (e *Evaluator) testConjuncts(p *Program) error {
-	for _, part := range p.conjuncts {
-		if _, err := e.Test(part); err != nil && !errors.Is(err, ErrUnknown) {
-			return err
-		}
-	}
-	return ErrUnknown
 }
 
 // Match is Test for a condition that often fails. It saves looking for an ErrNull.
@@ -70,10 +64,10 @@ func (e *Evaluator) run(p *Program, findNull bool) (Val, error) {
 	e.inputs, e.unknown = p.inputs, false
 	defer clear(e.cache)
 	result, _, err := p.program.Eval((*activation)(e))
-	switch _, cut := errors.AsType[interpreter.EvalCancelledError](err); {
+	switch {
 	case err == nil:
 		return result, nil
-	case cut:
+	case cutShort(err):
 		return nil, ErrCost
 	case e.unknown:
 		return nil, ErrUnknown
@@ -81,6 +75,11 @@ func (e *Evaluator) run(p *Program, findNull bool) (Val, error) {
 		return nil, adviseOnTypes(e.blameNull(p, err))
 	}
 	return nil, err
+}
+
+func cutShort(err error) bool {
+	_, cut := errors.AsType[interpreter.EvalCancelledError](err)
+	return cut
 }
 
 func adviseOnTypes(err error) error {

@@ -95,7 +95,7 @@ func Of(v value.Value) Val {
 	case value.List:
 		return listOf(v)
 	case value.Object:
-		return &object{v: v}
+		return OfObject(v, Of)
 	}
 	return types.NullValue
 }

@@ -23,7 +23,7 @@ const (
 
 // blameNull returns an ErrNull if a null is why p has just failed with err, and otherwise err.
 func (e *Evaluator) blameNull(p *Program, err error) error {
-	if _, _, cause := p.guarded.Eval((*activation)(e)); errors.Is(cause, ErrNull) {
+	if _, _, cause := p.nullGuarded.Eval((*activation)(e)); errors.Is(cause, ErrNull) {
 		return cause
 	}
 	// No guard can tell, since only some of format's clauses refuse a null.
@@ -33,14 +33,13 @@ func (e *Evaluator) blameNull(p *Program, err error) error {
 	return err
 }
 
-func guardFunction(name string, fails func(Val) bool) cel.EnvOption {
-	return cel.Function(name, cel.Overload(name, []*cel.Type{cel.DynType, cel.StringType}, cel.DynType),
-		cel.SingletonBinaryBinding(func(v, advice Val) Val {
-			if fails(v) {
-				return types.NewErr("%w: %s", ErrNull, advice)
-			}
-			return v
-		}))
+func nullGuardFunction(name string, fails func(Val) bool) cel.EnvOption {
+	return guardFunction(name, func(v, advice Val) Val {
+		if fails(v) {
+			return types.NewErr("%w: %s", ErrNull, advice)
+		}
+		return v
+	})
 }
 
 func isNull(v Val) bool { return v.Type() == types.NullType }
@@ -50,30 +49,14 @@ func hasNullElement(v Val) bool {
 	return isNull(v) || ok && exists(list, isNull)
 }
 
-// guard is a call of function, to be put around operand.
-type guard struct {
-	operand          ast.Expr
-	function, advice string
-}
-
-func withGuards(checked *ast.AST) *ast.AST {
-	tree := ast.Copy(checked)
-	var guards []guard
-	ast.PostOrderVisit(tree.Expr(), ast.NewExprVisitor(func(e ast.Expr) {
-		for _, operand := range strictOperands(e) {
-			if operand.Kind() != ast.LiteralKind {
-				guards = append(guards, newGuard(tree, e, operand))
-			}
-		}
-	}))
-	const unused = 1 << 32 // by any part of the expression that tree comes from
-	for i, g := range guards {
-		g.insert(tree, unused+2*int64(i))
+func nullGuards(tree *ast.AST, e ast.Expr) (guards []guard) {
+	for _, operand := range strictOperands(e) {
+		guards = append(guards, nullGuard(tree, e, operand))
 	}
-	return tree
+	return guards
 }
 
-func newGuard(tree *ast.AST, e, operand ast.Expr) guard {
+func nullGuard(tree *ast.AST, e, operand ast.Expr) guard {
 	if slices.Contains([]string{"join", "math.@min", "math.@max", "optional.unwrap", "unwrapOpt"}, e.AsCall().FunctionName()) {
 		return guard{operand, noNullElement, "test each value for null first"}
 	}
@@ -83,24 +66,11 @@ func newGuard(tree *ast.AST, e, operand ast.Expr) guard {
 	return guard{operand, notNull, "test each operand for null first"}
 }
 
-// insert moves the operand to a new node. It uses the ids id and id+1.
-func (g guard) insert(tree *ast.AST, id int64) {
-	nodes, old := ast.NewExprFactory(), g.operand.ID()
-	moved := nodes.NewUnspecifiedExpr(id)
-	moved.SetKindCase(g.operand)
-	tree.SetType(id, tree.GetType(old))
-	if r, ok := tree.ReferenceMap()[old]; ok {
-		tree.SetReference(id, r)
-	}
-	g.operand.SetKindCase(nodes.NewCall(old, g.function, moved, nodes.NewLiteral(id+1, types.String(g.advice))))
-	tree.SetReference(old, ast.NewFunctionReference(g.function))
-}
-
 // strictOperands are the parts of e that cannot be null.
 func strictOperands(e ast.Expr) []ast.Expr {
 	switch {
 	case e.Kind() == ast.CallKind:
-		return strictArguments(e.AsCall())
+		return strictArguments(operation(e))
 	case e.Kind() == ast.ComprehensionKind:
 		return []ast.Expr{e.AsComprehension().IterRange()}
 	case e.Kind() == ast.SelectKind && !e.AsSelect().IsTestOnly():
@@ -109,12 +79,8 @@ func strictOperands(e ast.Expr) []ast.Expr {
 	return nil
 }
 
-func strictArguments(call ast.CallExpr) []ast.Expr {
-	args := call.Args()
-	if call.IsMemberFunction() {
-		args = append([]ast.Expr{call.Target()}, args...)
-	}
-	switch strings.TrimPrefix(call.FunctionName(), anyOperands) {
+func strictArguments(name string, args []ast.Expr) []ast.Expr {
+	switch name {
 	case operators.Equals, operators.NotEquals, operators.OptSelect, "dyn", "type", "optional.of", "optional.ofNonZeroValue":
 		return nil
 	case operators.Conditional, "orValue":

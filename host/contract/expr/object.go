@@ -15,9 +15,13 @@ import (
 // object is a map of CEL that is built only if more than a few fields are asked for.
 type object struct {
 	v       value.Value
+	member  func(value.Value) Val
 	lookups int
 	built   traits.Mapper
 }
+
+// OfObject is Of for an object whose members are converted by member.
+func OfObject(v value.Value, member func(value.Value) Val) Val { return &object{v: v, member: member} }
 
 func (o *object) Find(key Val) (Val, bool) {
 	name, ok := key.(types.String)
@@ -25,7 +29,7 @@ func (o *object) Find(key Val) (Val, bool) {
 		return o.whole().Find(key)
 	}
 	if field := o.v.Field(string(name)); field != nil {
-		return Of(field), true
+		return o.member(field), true
 	}
 	return nil, false
 }
@@ -34,7 +38,7 @@ func (o *object) whole() traits.Mapper {
 	if o.built == nil {
 		fields := map[Val]Val{}
 		for m := range o.v.Members() {
-			fields[types.String(strings.Clone(m.Name()))] = Of(m)
+			fields[types.String(strings.Clone(m.Name()))] = o.member(m)
 		}
 		o.built = types.NewRefValMap(types.DefaultTypeAdapter, fields)
 	}
