@@ -57,12 +57,16 @@ func (s *starter) run(ctx context.Context, delayed bool) {
 	case <-ctx.Done():
 		return
 	}
+	var failure error
 	for fails := 0; ctx.Err() == nil; fails++ {
 		if (fails > 0 || delayed) && !pause(ctx, backoff(fails+1)) {
 			return
 		}
 		if !s.refresh(ctx) {
 			return
+		}
+		if failure != nil { // only now, since a halt may have been its cause
+			s.log.Warn("start failed; trying again", "stream", s.streams[0].key.String(), "streams", len(s.streams), "error", failure)
 		}
 		err := s.try(ctx)
 		s.box.post(func() { s.noteAttempt(err) })
@@ -77,7 +81,7 @@ func (s *starter) run(ctx context.Context, delayed bool) {
 			s.box.post(func() { s.split(err) })
 			return
 		}
-		s.log.Warn("start failed; trying again", "stream", s.streams[0].key.String(), "streams", len(s.streams), "error", err)
+		failure = err
 	}
 }
 
