@@ -9,9 +9,6 @@ import (
 
 // measure alternates twg and the yardstick and makes a row of the medians.
 func (h *harness) measure(ctx context.Context, bc benchCase) (row, error) {
-	if err := h.warmDatabase(ctx, bc); err != nil {
-		return row{}, err
-	}
 	var pairs []pair
 	for i := range h.options.Runs {
 		p, err := h.measurePair(ctx, bc)
