@@ -1,7 +1,6 @@
 package contract
 
 import (
-	"cmp"
 	"errors"
 
 	"github.com/twg-io/twg/host/contract/expr"
@@ -10,18 +9,29 @@ import (
 )
 
 func (b *builder) testWhen() (claim, *verdict) {
-	holds, err := b.reader.conditions.Match(b.when)
-	switch partial := b.hasPlaceholder(); {
-	case errors.Is(err, expr.ErrCost):
-		return claims, refuse(sdk.RefusedByContract, "when", err)
-	case partial && b.withholding.NeedsWithheld(b.when):
-		return claims, cmp.Or(b.reader.waiting(), refuse(sdk.RefusedByContract, "when", errNeedsUnchanged))
+	switch holds, err := b.match(); {
 	case holds:
 		return claims, nil
-	case errors.Is(err, expr.ErrUnknown), partial: // NeedsWithheld may have been first to ask for the key
+	case errors.Is(err, expr.ErrUnknown):
 		return cannotTell, b.reader.waiting()
+	case errors.Is(err, expr.ErrCost), err == errNeedsUnchanged:
+		return claims, refuse(sdk.RefusedByContract, "when", err)
 	}
 	return declines, nil // also where it fails: other kinds of event have other fields
+}
+
+func (b *builder) match() (bool, error) {
+	if !b.hasPlaceholder() {
+		return b.reader.conditions.Match(b.when)
+	}
+	holds, err := b.withholding.MatchPartial(b.when)
+	switch {
+	case err != nil && b.reader.waiting() != nil:
+		return false, expr.ErrUnknown
+	case errors.Is(err, expr.ErrUnknown):
+		return false, errNeedsUnchanged
+	}
+	return holds, err
 }
 
 // recordVariables are what when can name.
@@ -57,12 +67,14 @@ func (r *reader) variable(i int) expr.Val {
 }
 
 func (b *builder) hasPlaceholder() bool {
-	if b.placeholder == nil || b.reader.err != nil {
-		return false
-	}
-	for m := range b.reader.root.Field("after").Members() {
-		if b.placeholder.is(m) {
-			return true
+	p, event := b.placeholder, b.reader.root
+	return p != nil && b.reader.err == nil && (p.isIn(event.Field("after")) || p.isIn(event.Field("before")))
+}
+
+func (p *placeholder) isIn(row value.Value) bool {
+	for m := range row.Members() {
+		if p.is(m) {
+			return row.Kind() == value.Object
 		}
 	}
 	return false
@@ -73,9 +85,9 @@ func (b *builder) withheldVariable(i int) expr.Val {
 	if recordVariables[i].Name != "value" {
 		return b.reader.variable(i)
 	}
-	return expr.OfObject(b.reader.root, func(part value.Value) expr.Val {
-		if part.Name() == "after" && part.Kind() == value.Object {
-			return expr.OfObject(part, b.placeholder.mark)
+	return expr.Partial(b.reader.root, func(part value.Value) expr.Val {
+		if (part.Name() == "after" || part.Name() == "before") && b.placeholder.isIn(part) {
+			return expr.Partial(part, b.placeholder.mark)
 		}
 		return expr.Of(part)
 	})
@@ -83,7 +95,7 @@ func (b *builder) withheldVariable(i int) expr.Val {
 
 func (p *placeholder) mark(v value.Value) expr.Val {
 	if p.is(v) {
-		return expr.Withheld(v)
+		return expr.Withheld(p.text)
 	}
 	return expr.Of(v)
 }

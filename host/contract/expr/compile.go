@@ -21,7 +21,7 @@ const costLimit = 100_000
 var library = sync.OnceValues(func() (*cel.Env, error) {
 	return cel.NewEnv(append(decimalFunctions(), dateFunction(), nullConstant(),
 		nullGuardFunction(notNull, isNull), nullGuardFunction(noNullElement, hasNullElement),
-		guardFunction(needsOutline, outline), guardFunction(needsElements, elements), guardFunction(needsContent, content),
+		guardFunction(needsOutline, outline), guardFunction(needsContent, content),
 		cel.OptionalTypes(), ext.Strings(), ext.Math(), cel.CrossTypeNumericComparisons(true),
 		cel.ASTValidators(cel.ValidateDurationLiterals(), cel.ValidateTimestampLiterals(), cel.ValidateRegexLiterals()),
 	)...)

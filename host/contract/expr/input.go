@@ -95,7 +95,7 @@ func Of(v value.Value) Val {
 	case value.List:
 		return listOf(v)
 	case value.Object:
-		return OfObject(v, Of)
+		return &object{v: v, member: Of}
 	}
 	return types.NullValue
 }

@@ -16,14 +16,25 @@ func (p *Program) split(env *cel.Env, tree *ast.AST) error {
 		return nil
 	}
 	for _, e := range joinedBy(name, tree.Expr()) {
-		subtree := ast.NewCheckedAST(ast.NewAST(e, tree.SourceInfo()), tree.TypeMap(), tree.ReferenceMap())
-		part, err := newProgram(env, subtree, p.inputs)
+		part, err := newProgram(env, subtree(tree, e), p.inputs)
 		if err != nil {
 			return err
 		}
 		p.junction, p.parts = name, append(p.parts, part)
 	}
 	return nil
+}
+
+// subtree has only what concerns root, since guards copy all of a tree.
+func subtree(tree *ast.AST, root ast.Expr) *ast.AST {
+	part := ast.NewAST(root, nil)
+	ast.PostOrderVisit(root, ast.NewExprVisitor(func(e ast.Expr) {
+		part.SetType(e.ID(), tree.GetType(e.ID()))
+		if r, ok := tree.ReferenceMap()[e.ID()]; ok {
+			part.SetReference(e.ID(), r)
+		}
+	}))
+	return part
 }
 
 func joinedBy(junction string, e ast.Expr) []ast.Expr {

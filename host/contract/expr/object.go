@@ -16,12 +16,10 @@ import (
 type object struct {
 	v       value.Value
 	member  func(value.Value) Val
+	partial bool // something in it is withheld
 	lookups int
 	built   traits.Mapper
 }
-
-// OfObject is Of for an object whose members are converted by member.
-func OfObject(v value.Value, member func(value.Value) Val) Val { return &object{v: v, member: member} }
 
 func (o *object) Find(key Val) (Val, bool) {
 	name, ok := key.(types.String)

@@ -1,12 +1,9 @@
 package expr
 
 import (
-	"errors"
-
 	"cel.dev/cel-go/common/ast"
 	"cel.dev/cel-go/common/operators"
 	"cel.dev/cel-go/common/types"
-	"cel.dev/cel-go/common/types/traits"
 
 	"github.com/twg-io/twg/host/contract/value"
 )
@@ -14,21 +11,28 @@ import (
 // withheld is a value that exists and is not null, but for which a placeholder was sent.
 type withheld struct{ Val }
 
-// Withheld marks v as a placeholder. Only NeedsWithheld may meet the result.
-func Withheld(v value.Value) Val { return withheld{Of(v)} }
+// Withheld stands for a value that was not sent. Only MatchPartial may meet it.
+func Withheld(placeholder string) Val { return withheld{types.String(placeholder)} }
 
-// NeedsWithheld reports that a withheld value may decide whether a condition is true.
-func (e *Evaluator) NeedsWithheld(p *Program) bool {
-	defer clear(e.cache)
-	e.inputs = p.inputs
-	_, err := e.testWithheld(p)
-	return errors.Is(err, ErrUnknown)
+// Partial is Of for an object with something Withheld in it. member converts its members.
+func Partial(v value.Value, member func(value.Value) Val) Val {
+	return &object{v: v, member: member, partial: true}
 }
 
-func (e *Evaluator) testWithheld(p *Program) (bool, error) {
+// MatchPartial is Match, with ErrUnknown only if a withheld value may decide.
+func (e *Evaluator) MatchPartial(p *Program) (bool, error) {
+	defer clear(e.cache)
+	e.inputs = p.inputs
+	return e.matchPartial(p)
+}
+
+func (e *Evaluator) matchPartial(p *Program) (bool, error) {
 	result, _, err := p.withheldGuarded.Eval((*activation)(e))
-	if cutShort(err) || types.IsUnknown(result) {
-		return false, p.testParts(e.testWithheld)
+	switch {
+	case cutShort(err):
+		return false, ErrCost
+	case types.IsUnknown(result):
+		return false, p.testParts(e.matchPartial)
 	}
 	return truth(result, err)
 }
@@ -36,9 +40,8 @@ func (e *Evaluator) testWithheld(p *Program) (bool, error) {
 // These guards turn what is withheld into CEL's unknown, which spreads through
 // all operations except those that their other operands decide.
 const (
-	needsOutline  = "@needsOutline"  // the operand itself, but not its members
-	needsElements = "@needsElements" // what the operator in looks at: of a map, only the keys
-	needsContent  = "@needsContent"  // all of it, unless it is compared with the placeholder
+	needsOutline = "@needsOutline" // the operand itself, but not its members
+	needsContent = "@needsContent" // all of it, unless it is compared with the placeholder
 )
 
 func outline(v, _ Val) Val {
@@ -48,33 +51,14 @@ func outline(v, _ Val) Val {
 	return v
 }
 
-func elements(v, text Val) Val {
-	if _, ok := v.(traits.Mapper); ok {
-		return v
-	}
-	return content(v, text)
-}
-
 func content(v, comparedWith Val) Val {
-	if w, ok := v.(withheld); ok && w.Equal(comparedWith) == types.True {
+	if w, ok := v.(withheld); ok && w.Val == comparedWith {
 		return comparedWith
 	}
-	if holdsWithheld(v) {
+	if o, ok := unwrapped(v).(*object); ok && o.partial {
 		return types.NewUnknown(0, nil)
 	}
-	return v
-}
-
-func holdsWithheld(v Val) bool {
-	switch v := unwrapped(v).(type) {
-	case withheld:
-		return true
-	case traits.Lister:
-		return exists(v, holdsWithheld)
-	case traits.Mapper:
-		return exists(v, func(key Val) bool { return holdsWithheld(v.Get(key)) })
-	}
-	return false
+	return outline(v, nil)
 }
 
 func unwrapped(v Val) Val {
@@ -84,19 +68,29 @@ func unwrapped(v Val) Val {
 	return v
 }
 
-func withheldGuards(_ *ast.AST, e ast.Expr) (guards []guard) {
-	switch e.Kind() {
-	case ast.SelectKind:
+// withheldGuards keeps what is withheld out of new lists and maps, so no guard has to search one.
+func withheldGuards(tree *ast.AST, e ast.Expr) (guards []guard) {
+	switch kind := e.Kind(); {
+	case kind == ast.SelectKind:
 		return guardEach(needsOutline, e.AsSelect().Operand())
-	case ast.ComprehensionKind:
+	case kind == ast.ComprehensionKind:
 		return guardEach(needsOutline, e.AsComprehension().IterRange())
-	case ast.MapKind:
+	case kind == ast.ListKind && !isLoopedOver(tree, e):
+		return guardEach(needsContent, e.AsList().Elements()...)
+	case kind == ast.MapKind:
 		for _, entry := range e.AsMap().Entries() {
-			guards = append(guards, guard{entry.AsMapEntry().Key(), needsOutline, ""})
+			guards = append(guards, guardEach(needsContent, entry.AsMapEntry().Key(), entry.AsMapEntry().Value())...)
 		}
 		return guards
 	}
 	return argumentGuards(operation(e))
+}
+
+func isLoopedOver(tree *ast.AST, list ast.Expr) (found bool) {
+	ast.PostOrderVisit(tree.Expr(), ast.NewExprVisitor(func(e ast.Expr) {
+		found = found || e.Kind() == ast.ComprehensionKind && e.AsComprehension().IterRange() == list
+	}))
+	return found
 }
 
 func argumentGuards(name string, args []ast.Expr) []guard {
@@ -106,9 +100,7 @@ func argumentGuards(name string, args []ast.Expr) []guard {
 	case operators.Equals, operators.NotEquals:
 		return equalityGuards(args[0], args[1])
 	case operators.In:
-		return []guard{{args[0], needsContent, ""}, {args[1], needsElements, ""}}
-	case "join", "format", "math.@min", "math.@max":
-		return guardEach(needsContent, args...)
+		return []guard{{args[0], needsContent, ""}, {args[1], needsOutline, ""}}
 	}
 	return guardEach(needsOutline, args...)
 }

@@ -1,0 +1,23 @@
+package schemas
+
+import (
+	"testing"
+
+	"github.com/twg-io/twg/sdk/frame"
+)
+
+func TestWhenWaitsForAKeyThatMayDecideBesideAPlaceholder(t *testing.T) {
+	row := record("Row", idField, `{"name":"b","type":"bytes"}`)
+	event := record("Event", `{"name":"before","type":["null",`+row+`]}`, `{"name":"after","type":["null","Row"]}`, `{"name":"op","type":"string"}`)
+	for when, want := range map[string]string{
+		"size(value.after.b) > 9 || key.id == 1": "1 unchanged null",
+		"size(value.after.b) > 9 && key.id == 1": "contract: it needs a value that is unchanged*",
+	} {
+		w, c := &world{T: t}, avroByID
+		update := []string{w.register("t-value", "", event) + "\x00\x02\x02\x04??\x02u"}
+		c.Envelope, c.Placeholder, c.When = "debezium", "??", when
+		w.must(w.load(c))
+		key := w.register("t-key", "", record("Key", idField)) + "\x02"
+		w.expect(w.convert(update, func(b []byte) *frame.Record { return &frame.Record{Key: []byte(key), Value: b} }), want)
+	}
+}
