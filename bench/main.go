@@ -76,12 +76,12 @@ func bench(ctx context.Context, o options) (report, error) {
 }
 
 func (h *harness) addCase(ctx context.Context, c benchCase, rep *report) error {
-	if err := h.warmDatabase(ctx, c); err != nil {
-		return err
-	}
 	if h.options.base != "" {
 		x, err := h.compare(ctx, c)
 		rep.Comparisons = append(rep.Comparisons, x)
+		return err
+	}
+	if err := h.warmDatabase(ctx, c); err != nil {
 		return err
 	}
 	if c.scenario != "" {
