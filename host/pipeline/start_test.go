@@ -7,11 +7,10 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
-	"time"
 )
 
 func TestOnlyAStartThatIsTriedAgainSaysSo(t *testing.T) {
-	for untilStop, want := range map[time.Duration]bool{time.Millisecond: false, time.Second: true} {
+	for retries := range 3 {
 		synctest.Test(t, func(t *testing.T) {
 			var log bytes.Buffer
 			failed := make(chan struct{}, 100)
@@ -21,11 +20,13 @@ func TestOnlyAStartThatIsTriedAgainSaysSo(t *testing.T) {
 			}})
 			cfg.Logger = slog.New(slog.NewTextHandler(&log, nil))
 			_, stop := launch(t, cfg)
-			<-failed
-			time.Sleep(untilStop)
+			for range 1 + retries {
+				<-failed
+			}
+			synctest.Wait()
 			stop()
-			if strings.Contains(log.String(), "start failed; trying again") != want {
-				t.Errorf("stopped %v after the failure:\n%s", untilStop, &log)
+			if strings.Count(log.String(), "start failed; trying again") != retries {
+				t.Errorf("after %d retries:\n%s", retries, &log)
 			}
 		})
 	}
