@@ -97,9 +97,13 @@ func (b *builder) commit() {
 	if b.hasMore {
 		other = b.leftovers.of(b.root)
 	}
-	if other != nil && b.placeholder != nil && b.otherUnchanged() {
+	switch {
+	case b.placeholder == nil || !b.upsert || b.other == nil:
+	case other != nil && b.otherUnchanged():
 		other = nil
 		b.markUnchanged(len(b.cells))
+	default:
+		b.markUnchangedFields()
 	}
 	b.endRow(other, 0)
 }

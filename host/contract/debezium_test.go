@@ -86,6 +86,27 @@ func TestDebeziumUnchangedValues(t *testing.T) {
 	expect(t, setOf(s), Upsert, update+" -> !contract(filter) it needs")
 }
 
+func TestDebeziumUnchangedFieldsWithoutAColumn(t *testing.T) {
+	s := changes("id int32", "p struct(x int32)?")
+	s.Placeholder, s.DropOther = "??", false
+	expect(t, setOf(s), Upsert, `
+		{"op":"u","after":{"id":1,"a":"??","n":2,"b\"":["??"]}} -> 1 null {"a":"??","n":2,"b\"":["??"]} keeping ["a","b\""]
+		{"op":"u","after":{"id":1,"n":2,"deep":{"a":"??"}}} -> 1 null {"n":2,"deep":{"a":"??"}}
+		{"op":"u","after":{"id":1,"p":"??"}} -> 1 unchanged null keeping ["p"]
+		{"op":"d","before":{"id":1,"a":"??","n":2}} -> delete 1 null null`)
+	expect(t, setOf(s), Append, `{"op":"u","after":{"id":1,"a":"??","n":2}} -> 1 null {"a":"??","n":2}`)
+}
+
+func TestDebeziumUnchangedFieldsBesideAnyNumberOfColumns(t *testing.T) {
+	columns := []string{"id int32", "s string"}
+	for n := range 16 {
+		s := changes(columns...)
+		s.Placeholder, s.DropOther = "??", false
+		expect(t, setOf(s), Upsert, `{"op":"u","after":{"id":1,"s":"??"}} -> 1 unchanged`+strings.Repeat(" null", n+1)+` keeping ["s"]`)
+		columns = append(columns, strings.Repeat("c", n+1)+" int32?")
+	}
+}
+
 func TestDebeziumDeleteOutsideTheReplicaIdentity(t *testing.T) {
 	const deletion = `{"op":"d","source":{"connector":"postgresql"},"before":`
 	expect(t, setOf(changes("n int32")), Upsert, `

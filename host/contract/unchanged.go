@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"encoding/hex"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -79,7 +80,7 @@ func sentAs(v value.Value) (int64, bool) {
 }
 
 // unsent says why a column lacks its value, which lies in top: a field of the changed
-// row, or the whole row. An upsert cannot keep a part of a column.
+// row, or the whole row. An upsert can keep a part of no column but other.
 func (b *builder) unsent(c *cell, top value.Value, wholeRow bool) error {
 	switch {
 	case b.placeholder == nil:
@@ -102,17 +103,33 @@ func (f *field) keeps(member string) bool {
 }
 
 func (b *builder) markUnchanged(column int) {
+	b.extendMarks(column)
+	b.unchanged[column/8] |= 1 << (column % 8)
+}
+
+func (b *builder) extendMarks(column int) {
 	for len(b.unchanged) <= column/8 {
 		b.unchanged = append(b.unchanged, 0)
 	}
-	b.unchanged[column/8] |= 1 << (column % 8)
+}
+
+// markUnchangedFields also names the fields that have a column: a row that is older
+// than the column has their only copy in other.
+func (b *builder) markUnchangedFields() {
+	var names []byte
+	for m := range b.root.value.Members() {
+		if b.placeholder.is(m) {
+			names = value.AppendQuoted(append(names, ','), m.Name())
+		}
+	}
+	if names != nil {
+		b.extendMarks(len(b.cells))
+		b.unchanged = fmt.Appendf(b.unchanged, "[%s]", names[1:])
+	}
 }
 
 // otherUnchanged reports that all the leftovers are placeholders.
 func (b *builder) otherUnchanged() bool {
-	if !b.upsert || b.other == nil {
-		return false
-	}
 	for m := range b.root.value.Members() {
 		if s := b.root.byName[m.Name()]; (s == nil || !s.whole) && !b.placeholder.is(m) {
 			return false

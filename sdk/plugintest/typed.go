@@ -31,10 +31,11 @@ var ordersContract = sdk.Contract{Name: "orders", Version: "1", PrimaryKey: []st
 
 // tableRow has the fields of tabletest.Row.
 type tableRow = struct {
-	At        int
-	Values    []any
-	Delete    bool
-	Unchanged []int
+	At              int
+	Values          []any
+	Delete          bool
+	Unchanged       []int
+	UnchangedFields []string
 }
 
 // TypedSink holds a typed sink to the protocol. Pass tabletest.Rows as encode: this

@@ -1,6 +1,7 @@
 package table
 
 import (
+	"encoding/json"
 	"slices"
 
 	"github.com/apache/arrow-go/v18/arrow"
@@ -48,7 +49,7 @@ func (r *Rows) Within(frameRows sdk.RowRange) (from, to int) {
 // Deletes reports that row i removes its key. Only a sink that upserts gets such rows.
 func (r *Rows) Deletes(i int) bool { return r.deletes.Value(i) }
 
-// Partial reports that some column of row i is Unchanged.
+// Partial reports that row i has an Unchanged column or UnchangedFields.
 func (r *Rows) Partial(i int) bool { return r.unchanged.ValueLen(i) > 0 }
 
 // Unchanged reports that row i keeps what the table has in a column. Only a sink
@@ -56,4 +57,11 @@ func (r *Rows) Partial(i int) bool { return r.unchanged.ValueLen(i) > 0 }
 func (r *Rows) Unchanged(i, column int) bool {
 	bits := r.unchanged.Value(i)
 	return column/8 < len(bits) && bits[column/8]&(1<<(column%8)) != 0
+}
+
+// UnchangedFields is empty, or a JSON array of names. The last column then holds a JSON
+// object or null, and row i keeps those of the named fields that the table has there.
+func (r *Rows) UnchangedFields(i int) json.RawMessage {
+	marks := r.unchanged.Value(i)
+	return marks[min(len(marks), (len(r.Columns)+7)/8):]
 }

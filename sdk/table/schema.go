@@ -9,6 +9,8 @@ import (
 )
 
 // trailing are the columns that follow those of the contract; Rows explains them.
+// _twg_unchanged has a bit for each column, in whole bytes, and then UnchangedFields.
+// Zero bytes at its end may be left out.
 var trailing = []arrow.Field{
 	{Name: "_twg_row", Type: arrow.PrimitiveTypes.Int32},
 	{Name: "_twg_delete", Type: arrow.FixedWidthTypes.Boolean},

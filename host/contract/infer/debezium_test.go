@@ -46,7 +46,7 @@ func TestDebeziumSchemaDecidesTypes(t *testing.T) {
 }
 
 func TestDebeziumPlaceholdersOfEveryType(t *testing.T) {
-	if _, row := recorded("unchanged"); row != "1 2"+strings.Repeat(" unchanged", 7)+" null" {
+	if _, row := recorded("unchanged"); row != "1 2"+strings.Repeat(" unchanged", 7)+` null keeping ["s","j","by","ta","ia","ua","h"]` {
 		t.Errorf("got %s", row)
 	}
 }

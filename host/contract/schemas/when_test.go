@@ -10,7 +10,7 @@ func TestWhenWaitsForAKeyThatMayDecideBesideAPlaceholder(t *testing.T) {
 	row := record("Row", idField, `{"name":"b","type":"bytes"}`)
 	event := record("Event", `{"name":"before","type":["null",`+row+`]}`, `{"name":"after","type":["null","Row"]}`, `{"name":"op","type":"string"}`)
 	for when, want := range map[string]string{
-		"size(value.after.b) > 9 || key.id == 1": "1 unchanged null",
+		"size(value.after.b) > 9 || key.id == 1": `1 unchanged null keeping ["b"]`,
 		"size(value.after.b) > 9 && key.id == 1": "contract: it needs a value that is unchanged*",
 	} {
 		w, c := &world{T: t}, avroByID

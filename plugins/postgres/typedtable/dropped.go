@@ -69,7 +69,7 @@ func (t *target) sameValuesSQL() string {
 		if f.typ.Category == "N" {
 			cast = ""
 		}
-		tests[i] = fmt.Sprintf("(get_bit(s._twg_unchanged, %d) = 1 or %s is not distinct from %s)", f.source, f.of("t")+cast, f.of("s")+cast)
+		tests[i] = fmt.Sprintf("(get_bit(s._twg_unchanged, %d) = 1 or %s is not distinct from %s)", f.source, f.of("t")+cast, t.mergedSQL(f, "t")+cast)
 	}
 	return strings.Join(tests, " and ")
 }

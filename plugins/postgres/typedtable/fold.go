@@ -56,11 +56,16 @@ func (t *target) chain(rows []row) (before []int, err error) {
 // whatever the table holds.
 func (r row) supersedes(old row) bool {
 	resets := r.target.ownColumns && old.deletes() && !r.deletes()
-	return !resets && r.target.outranks(r.version(), old.version()) && !r.keepsValueOf(old)
+	return !resets && r.target.outranks(r.version(), old.version()) && !r.keepsValueOf(old) && !r.mayKeepFieldOf(old)
 }
 
 func (r row) keepsValueOf(old row) bool {
 	return r.partial() && slices.ContainsFunc(r.target.fields, func(f field) bool {
 		return r.values.Unchanged(r.i, f.source) && !old.values.Unchanged(old.i, f.source)
 	})
+}
+
+func (r row) mayKeepFieldOf(old row) bool {
+	names := r.values.UnchangedFields(r.i)
+	return len(names) > 0 && !slices.Equal(names, old.values.UnchangedFields(old.i))
 }

@@ -58,7 +58,7 @@ func (r row) appendTo(dst []byte) ([]byte, error) {
 	}
 	dst = r.appendOrigins(dst)
 	if r.target.upsert {
-		dst = r.appendUnchanged(r.appendDeletes(dst))
+		dst = r.appendUnchangedFields(r.appendUnchanged(r.appendDeletes(dst)))
 	}
 	return dst, nil
 }
@@ -135,7 +135,14 @@ func (r row) appendUnchanged(dst []byte) []byte {
 	return appendSized(dst, bits)
 }
 
-func appendSized[T string | []byte](dst []byte, value T) []byte {
+func (r row) appendUnchangedFields(dst []byte) []byte {
+	if names := r.values.UnchangedFields(r.i); len(names) > 0 {
+		return appendSized(dst, names)
+	}
+	return append(dst, copyvalue.Null...)
+}
+
+func appendSized[T string | ~[]byte](dst []byte, value T) []byte {
 	return append(be.AppendUint32(dst, uint32(len(value))), value...)
 }
 

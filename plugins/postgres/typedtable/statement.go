@@ -3,6 +3,8 @@ package typedtable
 import (
 	"fmt"
 	"slices"
+
+	"github.com/twg-io/twg/sdk"
 )
 
 // Statements call their input s and the table t. The input is either the staging
@@ -21,7 +23,7 @@ func (t *target) inputs() (out []input) {
 		out = append(out, in)
 	}
 	if t.upsert {
-		out = append(out, input{"_twg_delete", "boolean"}, input{"_twg_unchanged", "bytea"})
+		out = append(out, input{"_twg_delete", "boolean"}, input{"_twg_unchanged", "bytea"}, input{"_twg_unchanged_fields", "text"})
 	}
 	return out
 }
@@ -55,9 +57,19 @@ func (t *target) patchSQL(source string) string {
 		if f.encode == nil { // an origin
 			return f.of("s")
 		}
-		return fmt.Sprintf("case get_bit(s._twg_unchanged, %d) when 1 then %s else %s end", f.source, f.of("o"), f.of("s"))
+		return fmt.Sprintf("case get_bit(s._twg_unchanged, %d) when 1 then %s else %s end", f.source, f.of("o"), t.mergedSQL(f, "o"))
 	})
 	return t.insertSQL(values, source, fmt.Sprintf(" left join lateral (select * from %s t where s._twg_unchanged is not null and %s for no key update) o on true", t.name, t.sameKeySQL()))
+}
+
+// mergedSQL is the new value of f, with the unchanged fields that the row old has in it.
+func (t *target) mergedSQL(f field, old string) string {
+	if f.source != len(t.contract.Columns)-1 || t.contract.Columns[f.source].Type.Kind != sdk.TypeJSON {
+		return f.of("s")
+	}
+	return fmt.Sprintf(`coalesce(case when s._twg_unchanged_fields is null then null when jsonb_typeof(%[2]s::jsonb) = 'object' then
+		(select coalesce(%[1]s::jsonb, '{}') || jsonb_object_agg(m.key, m.value) from jsonb_each(%[2]s::jsonb) m
+			where s._twg_unchanged_fields::jsonb ? m.key)::%[3]s end, %[1]s)`, f.of("s"), f.of(old), f.typ.Name)
 }
 
 func (t *target) insertSQL(values, source, join string) string {

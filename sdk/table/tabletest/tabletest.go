@@ -3,6 +3,8 @@
 package tabletest
 
 import (
+	"encoding/json"
+
 	"github.com/apache/arrow-go/v18/arrow/array"
 	"github.com/apache/arrow-go/v18/arrow/memory"
 
@@ -22,6 +24,8 @@ type Row struct {
 	Delete bool
 	// Unchanged lists the columns that keep what the table has.
 	Unchanged []int
+	// UnchangedFields lists the fields of the last column that do.
+	UnchangedFields []string
 }
 
 // Rows encodes rows as the host does.
@@ -43,7 +47,16 @@ func (r Row) appendTo(b *array.RecordBuilder, columns []sdk.Column) {
 	}
 	b.Field(n).(*array.Int32Builder).Append(int32(r.At))
 	b.Field(n + 1).(*array.BooleanBuilder).Append(r.Delete)
-	b.Field(n + 2).(*array.BinaryBuilder).Append(bitmap(r.Unchanged))
+	b.Field(n + 2).(*array.BinaryBuilder).Append(r.marks(n))
+}
+
+func (r Row) marks(columns int) []byte {
+	if len(r.UnchangedFields) == 0 {
+		return bitmap(r.Unchanged)
+	}
+	bits := make([]byte, (columns+7)/8)
+	copy(bits, bitmap(r.Unchanged))
+	return append(bits, must(json.Marshal(r.UnchangedFields))...)
 }
 
 func bitmap(columns []int) (bits []byte) {
@@ -70,6 +83,7 @@ func Batch(c sdk.Contract, stream sdk.Stream, first int64, rows ...Row) *sdk.Bat
 
 // Lines spells each row as its values in JSON, with spaces between them. A row
 // that deletes begins with "delete", and an unchanged column is "unchanged".
+// Unchanged fields come last, after "keeping".
 func Lines(rows *table.Rows) []string {
 	lines := make([]string, rows.Len())
 	for i := range lines {
@@ -88,6 +102,9 @@ func line(rows *table.Rows, i int) string {
 		} else {
 			b = table.AppendJSON(b, c.Type, rows.Columns[j], i)
 		}
+	}
+	if names := rows.UnchangedFields(i); len(names) > 0 {
+		b = append(append(b, " keeping "...), names...)
 	}
 	return string(b[1:])
 }
