@@ -55,7 +55,7 @@ func Decide(a sdk.Assignment, name sdk.Stream, own int64, cov *coverage.Set) Dec
 	}
 	d := withStore(a, name, c, cov)
 	if _, known := split(a.CommittedIncarnation); own < 0 && d.Alarm == "" && a.Committed >= 0 && known > cuts(name) {
-		d.Alarm = fmt.Sprintf("position %d of %s was committed under incarnation %q, which the sink does not know: it was restored or replaced; reading again from %d",
+		d.Alarm = fmt.Sprintf("position %d of %s was committed under incarnation %q, which the sink does not know: it was restored or replaced; reading again from %d, so secondaries get twice what they hold only under that incarnation",
 			a.Committed, name, a.CommittedIncarnation, d.Position)
 	}
 	return d
@@ -97,6 +97,10 @@ func withStore(a sdk.Assignment, name sdk.Stream, c committed, cov *coverage.Set
 		// The commit is not marked as twg's, so somebody set the offset. Trust it, and void
 		// what it skips.
 		return Decision{Position: c.at, Void: coverage.Void{Interval: coverage.Interval{From: hole, Next: c.at}, Reason: coverage.Seek}}
+	case c.at > hole && cuts(name) > 0 && !isKnown(cov):
+		return Decision{Resolve: initial(a, true), Alarm: fmt.Sprintf(
+			"position %d of %s was committed, but the sink holds nothing of it: it was restored or replaced; reading again from the earliest record, so secondaries get twice what they hold only under an earlier incarnation",
+			c.at, name)}
 	case c.at > hole:
 		return Decision{Position: hole, Alarm: fmt.Sprintf(
 			"the committed position %d of %s is ahead of what the sink holds (%d): the sink was restored, replaced or emptied; reading again from %d",
@@ -110,10 +114,15 @@ func withStore(a sdk.Assignment, name sdk.Stream, c committed, cov *coverage.Set
 // AfterAll starts a stream that cannot be reread above everything that raw holds. A
 // position in a hole would be reused for a different record, and a held one would be
 // mistaken for a duplicate. The holes are records lost in flight during a crash.
-func AfterAll(s sdk.Stream, cov *coverage.Set) Decision {
-	end := End(cov)
+// used is how far others know the stream.
+func AfterAll(s sdk.Stream, cov *coverage.Set, used int64) Decision {
+	end := max(End(cov), used)
 	d := Decision{Position: end, Lost: GapVoids(cov, 0, end)}
-	if len(d.Lost) > 0 {
+	switch {
+	case end > End(cov):
+		d.Alarm = fmt.Sprintf("the gating sink lacks positions [%d,%d) of %s, which were delivered before and cannot be had again: it was restored or replaced; going on after them",
+			End(cov), end, s)
+	case len(d.Lost) > 0:
 		d.Alarm = fmt.Sprintf("positions [%d,%d) of %s, and perhaps more below %d, were on their way when the source, the sink or the host ended, and cannot be had again",
 			d.Lost[0].From, d.Lost[0].Next, s, d.Position)
 	}

@@ -147,7 +147,7 @@ func TestAfterAll(t *testing.T) {
 		{"only markers", marked(set()), 0, nil},
 		{"markers are no records", marked(set(iv(3, 10))), 10, []coverage.Interval{iv(0, 3)}},
 	} {
-		d := AfterAll(sdk.Stream{Topic: "t"}, c.cov)
+		d := AfterAll(sdk.Stream{Topic: "t"}, c.cov, c.want/2)
 		if d.Position != c.want || d.Resolve != nil || len(d.Lost) != len(c.lost) || (d.Alarm != "") != (len(c.lost) > 0) {
 			t.Errorf("%s: %+v", c.name, d)
 			continue

@@ -17,7 +17,7 @@ import (
 
 // aliasAt is a position that no log reaches, used as a marker. A void there means
 // that a stream without an incarnation has been given one, or that a stream with one
-// is stored without it.
+// is stored without it. Under a name with cuts, it only makes that name known.
 const aliasAt = sdk.MaxPosition - 2
 
 // AliasVoid is what is recorded of both names of a stream, in one step.

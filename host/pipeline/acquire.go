@@ -27,7 +27,10 @@ func (s *starter) findNames(ctx context.Context) (err error) {
 	if s.store != nil {
 		lookup = func(streams []sdk.Stream) (map[sdk.Stream]*coverage.Set, error) { return s.rawCoverage(ctx, streams) }
 	}
-	if s.names, err = offsetstore.Names(s.assigned, lookup); err != nil {
+	if s.names, err = offsetstore.Names(s.assigned, lookup); err == nil && lookup != nil {
+		err = offsetstore.Inherit(s.assigned, s.names, lookup)
+	}
+	if err != nil {
 		return err
 	}
 	for i := range s.names {

@@ -14,9 +14,10 @@ func (s *starter) decide(ctx context.Context) error {
 	s.plan = make([]offsetstore.Decision, len(s.assigned))
 	var queries []sdk.Query
 	var asked []int
+	used := s.usedPositions(ctx)
 	for i := range s.assigned {
 		if s.cfg.deliversOnce() && s.covered[i] != nil {
-			s.plan[i] = offsetstore.AfterAll(s.names[i].Stream, s.covered[i])
+			s.plan[i] = offsetstore.AfterAll(s.names[i].Stream, s.covered[i], used[s.names[i].Stream])
 			continue
 		}
 		s.plan[i] = s.decideOne(i)
