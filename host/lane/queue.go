@@ -19,8 +19,9 @@ type piece struct {
 	awaited       []bool         // per span: in flight in this session
 	stale         []bool         // per span: its run was dropped, so it is not resent
 	attempts      int
-	sessionsEnded int  // sessions that died with this as the oldest unanswered piece
-	culprit       bool // it was alone in flight when a session died
+	reason        string // of the sink's latest refusal
+	sessionsEnded int    // sessions that died with this as the oldest unanswered piece
+	culprit       bool   // it was alone in flight when a session died
 	freed         bool
 	sent          bool      // in this session or an earlier one: it may have landed
 	sentAt        time.Time // the latest send
@@ -97,7 +98,7 @@ func (l *Lane) freeIfDone(p *piece) bool {
 // giveUp leaves p's open spans to recovery. The sink must have refused them, or a
 // newer session must be open: otherwise they could still be written. l.mu must be
 // held.
-func (l *Lane) giveUp(p *piece, why string) {
+func (l *Lane) giveUp(p *piece, why string, attrs ...any) {
 	var spans []string
 	for i, s := range p.batch.Spans {
 		if p.open[i] {
@@ -105,7 +106,7 @@ func (l *Lane) giveUp(p *piece, why string) {
 			l.stat.GivenUp += int64(p.rows[i].To - p.rows[i].From)
 		}
 	}
-	l.log.Warn(why+"; recovery will send it", "positions", strings.Join(spans, ", "))
+	l.log.Warn(why+"; recovery will send it", append(attrs, "positions", strings.Join(spans, ", "))...)
 	clear(p.open)
 	l.freeIfDone(p)
 	wake(l.wakeRecorder)

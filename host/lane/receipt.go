@@ -69,6 +69,7 @@ func (l *Lane) applyOutcome(ses *session, p *piece, i int, o *sdk.Outcome, seq u
 		l.stat.Delivered += max(rows-n, 0)
 		l.log.Warn("the secondary refuses records for good; they are set aside", "stream", o.Stream.String(), "records", n, "reason", o.Reason)
 	default: // refused, so nothing was written
+		p.reason = o.Reason
 		return
 	}
 	p.open[i] = false
@@ -119,7 +120,7 @@ func (l *Lane) noteDelivered(ses *session, seq uint64, o *sdk.Outcome, rows int6
 func (l *Lane) retryLater(p *piece) {
 	p.attempts++
 	if p.attempts >= l.cfg.Attempts {
-		l.giveUp(p, "a batch was refused again and again")
+		l.giveUp(p, "a batch was refused again and again", "reason", p.reason)
 		return
 	}
 	l.retrying[p] = struct{}{}

@@ -74,11 +74,11 @@ func TestWhatASinkLostIsTakenBack(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := &believer{believes: c.believes, holds: c.holds}
-			n, streams, err := retractLost(t.Context(), b, "lake", b)
+			n, streams, err := comparison{store: b, lane: "lake", sink: b}.correct(t.Context())
 			if err != nil || n != c.n || streams != len(c.lost) || !reflect.DeepEqual(b.lost, c.lost) {
 				t.Errorf("%d positions of %d streams, %v: %v, want %v", n, streams, err, b.lost, c.lost)
 			}
-			if fmt.Sprint(b.asked) != "[lake ]" {
+			if fmt.Sprint(b.asked[:2]) != "[lake ]" {
 				t.Errorf("asked %q: what is believed has to be read before the sink is asked", b.asked)
 			}
 		})

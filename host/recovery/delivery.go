@@ -80,7 +80,7 @@ func (d *delivery) run(ctx context.Context) error {
 	switch {
 	case errors.Is(replayErr, errRefused) && len(d.legs) == 1:
 		r.log.Warn("the secondary is refusing rebuilt records for now; the rest of the window waits", "stream", w.Stream.String(), "from", w.From, "next", w.Next,
-			"attempts", d.attempts)
+			"attempts", d.attempts, "error", replayErr)
 	case replayErr != nil && !errors.Is(replayErr, errOutOfTime) && !errors.Is(replayErr, errInterrupted):
 		return errors.Join(replayErr, err)
 	}

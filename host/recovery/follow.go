@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/twg-io/twg/sdk"
@@ -51,13 +52,13 @@ func (r *Worker) follow(ctx context.Context, w *sdk.RecoveryWindow, known []Know
 
 // loadInOrder adds legs for what lies between the sink's end and each window's.
 func (d *delivery) loadInOrder(ctx context.Context, ws []sdk.RecoveryWindow, known []Known) error {
-	ends, err := d.r.sinkEnds(ctx, known)
+	own, err := d.r.sinkHolds(ctx, known)
 	if err != nil {
 		return err
 	}
 	var unrecorded []sdk.CoverageRecord // the sink has more, if a host died in between
 	for i := range ws {
-		k, at := &known[i], ends[ws[i].Stream]
+		k, at := &known[i], own.of(ws[i].Stream).FirstHole()
 		unrecorded = append(unrecorded, sdk.CoverageRecord{Stream: k.Stream, Held: within(k.Missing(Options{}), 0, at)})
 		// A hole in raw may yet be filled, so nothing after it is sent.
 		if todo := without(k.Raw.HeldWithin(coverage.Interval{From: at, Next: min(ws[i].Next, k.Raw.FirstHole())}), heldSet(k.SetAside)); len(todo) > 0 {
@@ -67,31 +68,19 @@ func (d *delivery) loadInOrder(ctx context.Context, ws []sdk.RecoveryWindow, kno
 	return d.r.record(ctx, unrecorded...)
 }
 
-// sinkEnds returns the next position that the sink expects of each stream, and
-// retracts any coverage that it has lost.
-func (r *Worker) sinkEnds(ctx context.Context, known []Known) (map[sdk.Stream]int64, error) {
+// sinkHolds asks the sink, and retracts any coverage that it has lost.
+func (r *Worker) sinkHolds(ctx context.Context, known []Known) (streamSets, error) {
 	var streams []sdk.Stream
-	var recorded []sdk.StreamCoverage
 	for _, k := range known {
-		streams, recorded = append(streams, k.Stream), append(recorded, sdk.StreamCoverage{Stream: k.Stream, Set: k.Lane})
+		streams = append(streams, k.Stream)
 	}
-	own, err := r.cfg.InOrder.Held(ctx, streams)
+	own, err := byStream(r.cfg.InOrder.Held(ctx, streams))
 	if err != nil {
 		return nil, fmt.Errorf("%w: ask it what it holds: %w", errNoSession, err)
 	}
-	if len(lostOf(recorded, own)) > 0 {
+	if slices.ContainsFunc(known, func(k Known) bool { return len(without(k.Lane.Held(), own.of(k.Stream))) > 0 }) {
 		r.checkedAt = time.Time{}
 		err = r.checkIfDue(ctx)
 	}
-	return firstHoles(own), err
-}
-
-func firstHoles(covs []sdk.StreamCoverage) map[sdk.Stream]int64 {
-	holes := map[sdk.Stream]int64{}
-	for _, c := range covs {
-		if c.Set != nil {
-			holes[c.Stream] = c.Set.FirstHole()
-		}
-	}
-	return holes
+	return own, err
 }

@@ -53,7 +53,7 @@ func TestLossesAreFoundPageByPage(t *testing.T) {
 	for _, s := range store.streams {
 		store.hold(copyLane, s, coverage.Interval{Next: 10})
 	}
-	lost, n, err := retractLost(t.Context(), store, copyLane, &believer{})
+	lost, n, err := comparison{store: store, lane: copyLane, sink: &believer{}}.correct(t.Context())
 	if err != nil || lost != 10*streams || n != streams || store.most != pageStreams {
 		t.Errorf("%d positions of %d streams, read %d at a time: %v", lost, n, store.most, err)
 	}

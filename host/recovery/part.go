@@ -12,9 +12,10 @@ import (
 
 // part is a single-span batch cut from a replayed frame.
 type part struct {
-	batch *sdk.Batch
-	span  sdk.Span
-	frame *sharedFrame
+	batch  *sdk.Batch
+	span   sdk.Span
+	frame  *sharedFrame
+	reason string // of the sink's latest refusal
 }
 
 func newPart(span sdk.Span, rows sdk.RowRange) *part {

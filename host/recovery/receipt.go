@@ -58,7 +58,7 @@ func (s *session) handleReceipt(r sdk.Receipt) {
 		s.reject(r.Seq, o)
 		b.frame.release()
 	default:
-		s.refused = append(s.refused, b)
+		s.refused, b.reason = append(s.refused, b), o.Reason
 		s.refusedBytes += weight(b.batch)
 	}
 	s.signal()

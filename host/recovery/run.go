@@ -86,8 +86,8 @@ func (r *Worker) All(ctx context.Context) (windows int, err error) {
 }
 
 // Once plans windows for the streams (all, if nil), works until none is free, and
-// returns the number it worked on. An unfinished window is reopened, or stays leased
-// for a while if it made no progress. A failed Config.Check is an error even if
+// returns the number it worked on. An unfinished window is reopened. One that made no
+// progress is not counted, and stays leased for a while. A failed Config.Check is an error even if
 // nothing seems to be missing. After a window fails, Once moves on to the next,
 // unless no session can be opened or several fail in a row.
 func (r *Worker) Once(ctx context.Context, streams []sdk.Stream, o Options) (windows int, err error) {
@@ -97,6 +97,7 @@ func (r *Worker) Once(ctx context.Context, streams []sdk.Stream, o Options) (win
 	}
 	defer func() { r.queue = nil }()
 	var failed error // the first window error
+	stalls := map[uint64]int{}
 	for streak := 0; ctx.Err() == nil && !r.stopping(); {
 		w, err := r.claim(ctx)
 		if err != nil || w == nil {
@@ -104,7 +105,11 @@ func (r *Worker) Once(ctx context.Context, streams []sdk.Stream, o Options) (win
 		}
 		r.waitFor("", time.Time{})
 		n, err := r.rebuildLeased(ctx, r.withCompany(ctx, w))
-		if err == nil && r.cfg.InOrder != nil && w.Fence > 1 {
+		if errors.Is(err, errStalled) {
+			n, err = 0, nil
+			stalls[w.ID]++
+		}
+		if err == nil && (r.cfg.InOrder != nil && w.Fence > 1 || stalls[w.ID] > 1) {
 			// New windows are claimed first, so none is left: plan again, or streams
 			// in trouble would take turns for ever.
 			return windows + n, errors.Join(failed, checkErr)

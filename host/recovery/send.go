@@ -3,6 +3,7 @@ package recovery
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -136,7 +137,7 @@ func (d *delivery) drain(ctx context.Context) error {
 			return nil
 		}
 		if attempt >= d.attempts || slices.ContainsFunc(refused, func(p *part) bool { return d.r.blocked(p.span.Stream) }) {
-			return errRefused
+			return fmt.Errorf("%w: %s", errRefused, refused[0].reason)
 		}
 		if !sinksession.PauseOrStop(ctx, d.r.cfg.Stop, backoff.Delay(attempt)) {
 			return cmp.Or(context.Cause(ctx), errOutOfTime)

@@ -84,7 +84,7 @@ func (r *Worker) complete(ctx context.Context, w *sdk.RecoveryWindow, before int
 	if len(left) > 0 && !late && positions(known[0].Lane.HeldWithin(extent(w))) == before {
 		r.log.Warn("nothing could be done for a window; it waits until its lease is over", "stream", w.Stream.String(),
 			"from", left[0].From, "next", left[len(left)-1].Next, "lease", r.cfg.LeaseTTL)
-		return nil
+		return errStalled
 	}
 	faultpoint.Hit("complete")
 	return r.completed(r.cfg.Store.CompleteWindow(ctx, c), len(left) == 0, *w)

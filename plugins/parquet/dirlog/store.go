@@ -89,10 +89,14 @@ func (l *Log) recordFooter(records []sdk.CoverageRecord) (*footer.Footer, error)
 
 // fence says why a claim does not hold; empty: it does.
 func (l *Log) fence(c Claim) string {
-	if err := l.st.peek(c.Stream).Fence(c.Epoch); err != nil {
+	switch err := l.st.peek(c.Stream).Fence(c.Epoch); {
+	case err == nil:
+		return ""
+	case c.Epoch.IsZero():
+		return err.Error() + "; a directory that has gated cannot become a secondary, so give this sink a new dir"
+	default:
 		return err.Error()
 	}
-	return ""
 }
 
 // Check says whether epochs that are given are the current ones.
