@@ -120,6 +120,9 @@ func (c *rawPruneCmd) Run(ctx context.Context, a *app) error {
 	if err != nil {
 		return err
 	}
+	if c.DryRun {
+		store = draftOf(store)
+	}
 	if !c.Unchecked {
 		if err := c.check(ctx, f, p, store); err != nil {
 			return err

@@ -1,8 +1,10 @@
 package main
 
 import (
+	"cmp"
 	"context"
 
+	"github.com/twg-io/twg/host/recovery"
 	"github.com/twg-io/twg/host/typed/trail"
 	"github.com/twg-io/twg/sdk"
 )
@@ -38,15 +40,40 @@ func (t *openTrail) findTables(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	err = t.file.read(ctx, p, func(ctx context.Context) (err error) {
+	store = draftOf(store)
+	if err := cmp.Or(t.check(ctx, store, t.sink, t.link.Sink), t.findStanding(ctx, store)); err != nil {
+		return err
+	}
+	return t.findSecondaries(ctx, store)
+}
+
+func (t *openTrail) findStanding(ctx context.Context, store sdk.RecoveryStore) error {
+	return t.file.read(ctx, t.pipeline, func(ctx context.Context) (err error) {
 		t.standing, err = readStanding(ctx, store, []string{t.sink.Name}, streamPattern(""))
 		return err
 	})
-	if err != nil {
-		return err
+}
+
+func (t *openTrail) findSecondaries(ctx context.Context, draft sdk.RecoveryStore) error {
+	for _, s := range t.pipeline.sinksThat(checkedSink.getsRows) {
+		sink, err := t.file.launcher.sink(ctx, s.plugin)
+		if err != nil {
+			return cannotRun(t.pipeline, s.plugin, err)
+		}
+		if err := t.check(ctx, draft, s, sink); err != nil {
+			return err
+		}
+		t.addTable(s, draft, s.Name)
 	}
-	for _, s := range p.sinksThat(checkedSink.getsRows) {
-		t.addTable(s, store, s.Name)
+	return nil
+}
+
+// check notes in draft what a sink has lost since it confirmed it, as by a restore.
+func (t *openTrail) check(ctx context.Context, draft sdk.RecoveryStore, s checkedSink, sink sdk.Sink) error {
+	ctx, cancel := t.file.limited(ctx)
+	defer cancel()
+	if check := recovery.Checker(draft, s.Name, sink, s.plugin.caps, func(string) {}); check != nil {
+		return check(ctx)
 	}
 	return nil
 }

@@ -3,9 +3,6 @@
 package operator
 
 import (
-	"os"
-	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -37,8 +34,5 @@ func (w *world) moveTo(next source) {
 	held, err := kadm.NewClient(w.source.client).FetchOffsets(w.t.Context(), "g")
 	w.must(err)
 	w.must(kadm.NewClient(next.client).CommitAllOffsets(w.t.Context(), "g", held.Offsets()))
-	path := filepath.Join(w.dir, "p.hcl")
-	text, err := os.ReadFile(path)
-	w.must(err)
-	w.must(os.WriteFile(path, []byte(strings.Replace(string(text), w.source.block, next.block, 1)), 0o600))
+	w.edit(w.source.block, next.block)
 }

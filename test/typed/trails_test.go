@@ -16,7 +16,7 @@ var withTrails = cases{
 	"lanes": loopIsClosed, "skip": skippedThenRehydrated, "by_table": refusedByTheTable, "held": heldFromRaw, "hold": holdWithoutRaw,
 	"recount_table": func(w *world) { countedOnce(w, w.lanes()) }, "recount_files": func(w *world) { countedOnce(w, w.lanes().inFiles("audit")) },
 	"quarantine_down": func(w *world) { retryWhileDown(w, "quarantine", "1") }, "audit_down": func(w *world) { retryWhileDown(w, "audit", "0") },
-	"audit_behind": retryWhileAuditIsBehind, "audit_refuses": auditRefusesARow,
+	"audit_behind": retryWhileAuditIsBehind, "audit_refuses": auditRefusesARow, "restored": restoredSinks,
 }
 
 const (
@@ -77,6 +77,21 @@ func countedOnce(w *world, f *lanesFile) {
 	w.expect("delete from _twg.coverage where lane = 'audit' returning from_position, next_position", "2|5")
 	f.says("recover --sink audit", "rebuilt 7 positions")
 	f.says("audit", "3 records refused", " 7 4 3 0")
+}
+
+// restoredSinks lose their rows and own coverage, while raw's store still credits them.
+func restoredSinks(w *world) {
+	f := w.lanes()
+	w.order(good, inPounds)
+	w.catchUp(f.path)
+	const forget = "delete from _twg.coverage where stream in (select id from _twg.streams where target = "
+	w.expect("truncate orders, orders_refused")
+	w.expect(forget + "'public.orders')")
+	f.says("audit", "1 record refused, 0 resolved")
+	f.says("refused retry", `sink "quarantine": 0 marked as resolved`, `sink "audit": 0 marked as resolved`)
+	w.expect("truncate orders_audit")
+	w.expect(forget + "'public.orders_audit')")
+	f.says("audit", "INCOMPLETE: the trail lacks 2 positions")
 }
 
 func refusedByTheTable(w *world) {
