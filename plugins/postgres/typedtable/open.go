@@ -34,12 +34,7 @@ func (w *Writer) target(ctx context.Context, r route) (*target, error) {
 	if t.contract == nil {
 		return nil, sdk.Errorf(sdk.KindFatal, "", "the sink was not configured with %s", r)
 	}
-	err := pgstore.Alone(ctx, w.conn, func(pgx.Tx) error {
-		if err := w.register(ctx, r); err != nil || w.targets[t.name] != nil {
-			return err
-		}
-		return w.open(ctx, t)
-	})
+	err := pgstore.Alone(ctx, w.conn, func(pgx.Tx) error { return w.enter(ctx, r, t) })
 	if err != nil {
 		return nil, fmt.Errorf("open table %s: %w", t.name, err)
 	}
@@ -48,6 +43,18 @@ func (w *Writer) target(ctx context.Context, r route) (*target, error) {
 	}
 	w.routes[r] = w.targets[t.name]
 	return w.routes[r], nil
+}
+
+func (w *Writer) enter(ctx context.Context, r route, t *target) error {
+	if err := w.register(ctx, r); err != nil {
+		return err
+	}
+	if opened := w.targets[t.name]; opened != nil {
+		t = opened
+	} else if err := w.open(ctx, t); err != nil {
+		return err
+	}
+	return w.checkRenamed(ctx, r, t)
 }
 
 // open waits only briefly for a lock, because all readers queue up behind it.
