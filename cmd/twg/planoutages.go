@@ -112,7 +112,7 @@ func secondaryDown(s checkedSink, wait string) outage {
 
 func secondaryEmptied(s checkedSink) outage {
 	when := fmt.Sprintf("%q emptied", s.Name)
-	if !s.plugin.caps.OwnCoverage {
+	if !s.plugin.caps.OwnCoverage || s.typed() {
 		return outage{when, "ITS ROWS", notSentAgain, "none; not noticed"}
 	}
 	return outage{when, lostNothing, duplicates(s.plugin.caps, false), "none; rebuilt later"}

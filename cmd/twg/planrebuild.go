@@ -42,8 +42,11 @@ func emptied(s checkedSink) cost {
 	c := cost{When: fmt.Sprintf("the target of %q is emptied, restored or replaced", s.Name)}
 	if s.plugin.caps.OwnCoverage {
 		c.Cost = "It is noticed when the next session begins, and what is gone is rebuilt."
+		if s.typed() {
+			c.Cost = "LOSS: rows that vanish from its tables are not noticed, and twg raw prune does not keep them. They are rebuilt only if the sink's positions went with them, as when its whole database or directory is restored."
+		}
 		if s.IsTrail() {
-			c.Cost += " Today's contracts judge it then. LOSS: earlier verdicts, and records that only an audit trail held."
+			c.Cost += " Today's contracts judge them then. LOSS: earlier verdicts, and records that only an audit trail held."
 		}
 		return c
 	}
