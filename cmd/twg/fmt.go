@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"syscall"
 
 	"github.com/hashicorp/hcl/v2/hclwrite"
 
@@ -69,26 +70,36 @@ func readPipelineFile(a *app, name string) ([]byte, error) {
 	return src, nil
 }
 
-// replaceFile keeps the file's mode, and the old text if the new one cannot be
-// written. A file that is new gets mode 0644. A symbolic link stays one.
+// replaceFile keeps the file's owner, group and mode. A file that is new gets mode
+// 0644. A symbolic link stays one.
 func replaceFile(name string, text []byte) error {
 	if target, err := filepath.EvalSymlinks(name); err == nil {
 		name = target
 	}
-	mode := os.FileMode(0o644)
-	info, err := os.Stat(name)
+	old, err := os.Stat(name)
 	if err == nil {
-		mode = info.Mode().Perm()
-	} else if !errors.Is(err, os.ErrNotExist) {
+		err = swapFile(name, text, old)
+	}
+	// Whoever may write a file but not make its like has to write it in place.
+	if errors.Is(err, os.ErrNotExist) || errors.Is(err, os.ErrPermission) {
+		return os.WriteFile(name, text, 0o644)
+	}
+	return err
+}
+
+// swapFile keeps the old text if the new one cannot be written.
+func swapFile(name string, text []byte, old os.FileInfo) error {
+	f, err := os.CreateTemp(filepath.Dir(name), ".twg-new-")
+	if err != nil {
 		return err
 	}
-	tmp := name + ".twg-new"
-	if err := os.WriteFile(tmp, text, mode); err != nil {
+	defer os.Remove(f.Name())
+	owner := old.Sys().(*syscall.Stat_t)
+	if _, err = f.Write(text); err == nil {
+		err = f.Chown(int(owner.Uid), int(owner.Gid))
+	}
+	if err := errors.Join(err, f.Chmod(old.Mode().Perm()), f.Sync(), f.Close()); err != nil {
 		return err
 	}
-	if err := os.Rename(tmp, name); err != nil {
-		os.Remove(tmp)
-		return err
-	}
-	return nil
+	return os.Rename(f.Name(), name)
 }
