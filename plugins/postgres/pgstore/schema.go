@@ -112,11 +112,11 @@ update {layout} set version = 3 where version < 3;
 `
 
 func (t tables) expand(sql string) string {
-	return strings.NewReplacer("{schema}", t.schema, "{layout}", t.layout, "{targets}", t.targets, "{streams}", t.streams,
+	return strings.NewReplacer("{layout}", t.layout, "{targets}", t.targets, "{streams}", t.streams,
 		"{coverage}", t.coverage, "{cursors}", t.cursors, "{backends}", t.backends, "{floors}", t.floors, "{windows}", t.windows).Replace(sql)
 }
 
-// Expand puts the store's quoted names in place of {schema}, {streams} and so on.
+// Expand puts the store's quoted names in place of {targets}, {streams} and so on.
 func (st *Store) Expand(sql string) string { return st.t.expand(sql) }
 
 // ddlLock is the key of the advisory lock under which the tables are made:

@@ -3,18 +3,14 @@
 package sink
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/twg-io/twg/sdk"
 )
 
-const (
-	counted    = "select count(*), count(distinct id) from $T"
-	otherStore = `,"store_schema":"other"`
-	// asRestored writes the rows anew, as loading a dump does.
-	asRestored = "update _twg.targets set file = file"
-)
+const counted = "select count(*), count(distinct id) from $T"
 
 // inBothRoles begins with three rows in an appending table.
 func inBothRoles(t *testing.T, f func(r *typedRig, gated ...sdk.Stream)) {
@@ -89,56 +85,20 @@ func TestTypedRenamedTableByTopicWithOnlyInsert(t *testing.T) {
 	r.want("select id from new_orders order by 1", "0 1")
 }
 
-func TestTypedRowsLeadToTheirPositions(t *testing.T) {
-	for name, change := range map[string]func(*typedRig){
-		"store_schema":         func(r *typedRig) { r.set = otherStore },
-		"restored and renamed": func(r *typedRig) { r.query(asRestored); r.rename("b") },
-	} {
-		t.Run(name, func(t *testing.T) {
+func TestTypedTableThatReplacesAnotherBringsItsPositions(t *testing.T) {
+	for _, rows := range []int{2, 4} {
+		t.Run(fmt.Sprint(rows), func(t *testing.T) {
 			inBothRoles(t, func(r *typedRig, gated ...sdk.Stream) {
-				change(r)
-				if gated == nil {
-					r.start().write(3, put(3, 3)) // live rows come before rebuilt ones
-				}
-				r.query(firstWay(r.start(gated...).stopsAt(0)))
+				r.table = "refilled"
+				r.start(gated...).write(0, puts(0, rows)...)
+				r.query("drop table orders")
+				r.rename("orders")
+				r.query(firstWay(r.refusesToStart("was renamed")))
 				r.start(gated...).write(0, puts(0, 5)...)
 				r.want(counted, "5|5")
 			})
 		})
 	}
-}
-
-func TestTypedRowsWithoutAStore(t *testing.T) {
-	inBothRoles(t, func(r *typedRig, gated ...sdk.Stream) {
-		r.start(gated...).write(3, puts(3, 20000)...)
-		r.query("drop schema _twg cascade")
-		r.query(lastWay(r.start(gated...).stopsAt(15000)))
-		r.start(gated...).write(0, put(0, 0))
-		r.want(counted, "20001|20000")
-	})
-}
-
-func TestTypedPrefilledTableIsContinuedOrRefilled(t *testing.T) {
-	inBothRoles(t, func(r *typedRig, gated ...sdk.Stream) {
-		r.query("create table b as table orders; insert into b (id) values (9)")
-		r.table = "b"
-		h := r.start(gated...)
-		h.write(3, put(3, 3))
-		r.query("truncate b")
-		h.write(0, put(0, 0))
-	})
-}
-
-func TestTypedPipelinesShareATableAndATopic(t *testing.T) {
-	r := newTypedRig(t, "append")
-	r.start(streamA).write(0, event{}, put(1, 1))
-	r.set = otherStore
-	r.start(streamA).write(0, put(0, 0), event{})
-	r.set, r.contracts = `,"store_schema":"third"`, []sdk.Contract{named("b")}
-	r.start(streamA).write(0, puts(2, 4)...)
-	r.contracts[0].Columns[2].Name, r.set = "pipeline", `,"store_schema":"trail"`
-	r.start(streamA).write(0, puts(4, 6)...)
-	r.want(counted, "6|6")
 }
 
 func TestTypedOidsOfADumpMeanNothing(t *testing.T) {

@@ -99,7 +99,7 @@ func (w *Writer) tryRefused(ctx context.Context, t *target) error {
 	b.Queue("savepoint trial")
 	t.queueRefused(b, &sdk.RefusedRecord{Reason: sdk.RefusedByDecoder, Record: frame.Record{Value: []byte{0, 0xff}}})
 	b.Queue("rollback to trial")
-	b.Queue("release trial")
+	b.Queue("release trial") // a sighting needs the transaction's own id
 	return sideProblem(t.refused, refusedLayout, w.conn.SendBatch(ctx, b).Close())
 }
 

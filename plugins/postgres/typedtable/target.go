@@ -31,8 +31,6 @@ type target struct {
 	cascades   cascades // none unless upsert
 	// put, patch and remove name the prepared statements for one row.
 	put, patch, remove string
-	// strays is nil until the table has been sampled.
-	strays map[sdk.Stream]*strays
 }
 
 // field is a column that gets values.

@@ -54,9 +54,6 @@ func (w *Writer) gatherRows(ctx context.Context, k *work, p *Piece) error {
 				return err
 			}
 			k.add(newSegment(p, t, values, from, to), from, to)
-			if err := w.checkStrays(ctx, k.rows[len(k.rows)-(to-from):]); err != nil {
-				return err
-			}
 		}
 	}
 	if len(p.Tables) > 1 {
