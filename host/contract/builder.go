@@ -61,6 +61,9 @@ func newBuilder(c *Contract, mode Mode, r *reader) *builder {
 	if c.debezium() {
 		b.placeholder, b.withholding = newPlaceholder(c.spec.Placeholder), expr.NewEvaluator(b.withheldVariable)
 	}
+	if b.upsert {
+		b.leftovers.kept = b.placeholder
+	}
 	for _, f := range c.fields {
 		b.addCell(f)
 	}
@@ -97,12 +100,11 @@ func (b *builder) commit() {
 	if b.hasMore {
 		other = b.leftovers.of(b.root)
 	}
-	switch {
-	case b.placeholder == nil || !b.upsert || b.other == nil:
-	case other != nil && b.otherUnchanged():
-		other = nil
-		b.markUnchanged(len(b.cells))
-	default:
+	if b.placeholder != nil && b.upsert && b.other != nil {
+		if other != nil && b.otherUnchanged() { // for sinks that know no unchanged fields
+			other = nil
+			b.markUnchanged(len(b.cells))
+		}
 		b.markUnchangedFields()
 	}
 	b.endRow(other, 0)

@@ -72,7 +72,7 @@ func TestDebeziumUnchangedValues(t *testing.T) {
 	s := changes("id int32", "s string; pattern ^a", "b bytes?", "l list(int32)?", "n int32; expr size(s)")
 	s.Placeholder, s.DropOther, s.Rules = "??", false, []spec.Rule{{Name: "short", Expr: "size(s) < 2"}}
 	expect(t, setOf(s), Upsert, `
-		{"op":"u","after":{"id":1,"s":"??","b":"Pz8=","l":[63,63],"x":["??"]}} -> 1`+strings.Repeat(" unchanged", 5)+`
+		{"op":"u","after":{"id":1,"s":"??","b":"Pz8=","l":[63,63],"x":["??"]}} -> 1`+strings.Repeat(" unchanged", 5)+` keeping ["s","b","l","x"]
 		{"op":"u","after":{"id":1,"s":"a","l":[63,64]}} -> 1 "a" null [63,64] 1 null
 		{"op":"c","after":{"id":2,"s":"??"}} -> !contract(primary_key)
 		{"op":"u","before":{"id":1},"after":{"id":2,"s":"??"}} -> !REPLICA IDENTITY FULL`)
@@ -95,6 +95,8 @@ func TestDebeziumUnchangedFieldsWithoutAColumn(t *testing.T) {
 		{"op":"u","after":{"id":1,"p":"??"}} -> 1 unchanged null keeping ["p"]
 		{"op":"d","before":{"id":1,"a":"??","n":2}} -> delete 1 null null`)
 	expect(t, setOf(s), Append, `{"op":"u","after":{"id":1,"a":"??","n":2}} -> 1 null {"a":"??","n":2}`)
+	s.Columns = changes("id int32", "x int32; from /p/x").Columns
+	expect(t, setOf(s), Upsert, `{"op":"u","after":{"id":1,"p":"??","n":2}} -> 1 unchanged {"n":2} keeping ["p"]`)
 }
 
 func TestDebeziumUnchangedFieldsBesideAnyNumberOfColumns(t *testing.T) {

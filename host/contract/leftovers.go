@@ -11,6 +11,8 @@ import (
 type leftovers struct {
 	json  []byte
 	names []string
+	// kept is left out where columns point into its field: the table has the rest, if any.
+	kept *placeholder
 }
 
 // of returns nothing if the columns keep all. Of a list that they keep in part,
@@ -61,7 +63,7 @@ func (l *leftovers) addMembers(s *slot, v value.Value) bool {
 func (l *leftovers) addMember(parent, s *slot, name string, v value.Value) {
 	if s == nil {
 		l.noteNew(parent, name)
-	} else if s.whole {
+	} else if s.whole || l.kept != nil && parent.pointer == "" && l.kept.is(v) {
 		return
 	}
 	start := len(l.json)

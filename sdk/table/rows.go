@@ -61,6 +61,7 @@ func (r *Rows) Unchanged(i, column int) bool {
 
 // UnchangedFields is empty, or a JSON array of names. The last column then holds a JSON
 // object or null, and row i keeps those of the named fields that the table has there.
+// It keeps no others, even if the column is also Unchanged.
 func (r *Rows) UnchangedFields(i int) json.RawMessage {
 	marks := r.unchanged.Value(i)
 	return marks[min(len(marks), (len(r.Columns)+7)/8):]

@@ -35,6 +35,7 @@ func TestTypedUpsertKeepsUnchangedFields(t *testing.T) {
 		{[]event{putOther(5, full), putOther(5, `{"a":"new"}`, "b"), putOther(5, partial, "a")}, `{"a": "new", "n": 2}`},
 		{[]event{putOther(6, full), putOther(6, partial, "a"), putOther(6, nil).keeping(3)}, `{"a": "big", "n": 2}`},
 		{[]event{putOther(7, `["a"]`), putOther(7, partial, "a")}, `{"a": "??", "n": 2}`},
+		{[]event{putOther(8, full), putOther(8, nil, "a").keeping(3)}, `{"a": "big"}`},
 	}
 	root := newTypedRig(t, "upsert")
 	for _, typ := range []string{"jsonb", "json", "text", "varchar(99)"} {

@@ -61,7 +61,7 @@ func (r row) supersedes(old row) bool {
 
 func (r row) keepsValueOf(old row) bool {
 	return r.partial() && slices.ContainsFunc(r.target.fields, func(f field) bool {
-		return r.values.Unchanged(r.i, f.source) && !old.values.Unchanged(old.i, f.source)
+		return r.keepsWhole(f.source) && !old.keepsWhole(f.source)
 	})
 }
 

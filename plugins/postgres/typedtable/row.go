@@ -50,6 +50,10 @@ func (r row) record() record { return record{r.piece, r.values.FrameRow(r.i)} }
 func (r row) deletes() bool  { return r.values.Deletes(r.i) }
 func (r row) partial() bool  { return r.values.Partial(r.i) }
 
+func (r row) keepsWhole(column int) bool {
+	return r.values.Unchanged(r.i, column) && (column < len(r.values.Columns)-1 || len(r.values.UnchangedFields(r.i)) == 0)
+}
+
 // appendTo appends the fields that target.inputs names, each with its length.
 func (r row) appendTo(dst []byte) ([]byte, error) {
 	dst, err := r.appendValues(dst)
@@ -128,7 +132,7 @@ func (r row) appendUnchanged(dst []byte) []byte {
 	}
 	bits := make([]byte, len(r.values.Columns)/8+1)
 	for c := range r.values.Columns {
-		if r.values.Unchanged(r.i, c) {
+		if r.keepsWhole(c) {
 			bits[c/8] |= 1 << (c % 8)
 		}
 	}
