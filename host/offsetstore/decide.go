@@ -99,7 +99,7 @@ func withStore(a sdk.Assignment, name sdk.Stream, c committed, cov *coverage.Set
 		return Decision{Position: c.at, Void: coverage.Void{Interval: coverage.Interval{From: hole, Next: c.at}, Reason: coverage.Seek}}
 	case c.at > hole && cuts(name) > 0 && !isKnown(cov):
 		return Decision{Resolve: initial(a, true), Alarm: fmt.Sprintf(
-			"position %d of %s was committed, but the sink holds nothing of it: it was restored or replaced; reading again from the earliest record, so secondaries get twice what they hold only under an earlier incarnation",
+			"position %d of %s was committed, but the sink holds nothing of it: it was restored or replaced; reading again from the earliest record",
 			c.at, name)}
 	case c.at > hole:
 		return Decision{Position: hole, Alarm: fmt.Sprintf(
@@ -120,13 +120,17 @@ func AfterAll(s sdk.Stream, cov *coverage.Set, used int64) Decision {
 	d := Decision{Position: end, Lost: GapVoids(cov, 0, end)}
 	switch {
 	case end > End(cov):
-		d.Alarm = fmt.Sprintf("the gating sink lacks positions [%d,%d) of %s, which were delivered before and cannot be had again: it was restored or replaced; going on after them",
-			End(cov), end, s)
+		d.Alarm = Forgotten(s, End(cov), end)
 	case len(d.Lost) > 0:
 		d.Alarm = fmt.Sprintf("positions [%d,%d) of %s, and perhaps more below %d, were on their way when the source, the sink or the host ended, and cannot be had again",
 			d.Lost[0].From, d.Lost[0].Next, s, d.Position)
 	}
 	return d
+}
+
+// Forgotten is the alarm about lost records of a stream that cannot be reread.
+func Forgotten(s sdk.Stream, from, next int64) string {
+	return fmt.Sprintf("the gating sink lacks positions [%d,%d) of %s, which were delivered before and cannot be had again: it was restored or replaced", from, next, s)
 }
 
 // initial returns the query for a stream with no stored position.

@@ -1,26 +1,27 @@
 package offsetstore
 
-import "github.com/twg-io/twg/sdk"
+import (
+	"maps"
+	"slices"
 
-// Inherit gives a stream that the store knows nothing of the cuts and resets of its
-// committed position. That is the name under which the other sinks hold its records.
-func Inherit(as []sdk.Assignment, names []Name, look Lookup) error {
-	var ask []sdk.Stream
+	"github.com/twg-io/twg/sdk"
+)
+
+// Heirs finds the assigned streams that the store knows nothing of, and whose position
+// was committed after a cut or reset. It returns the names that they had then.
+func Heirs(as []sdk.Assignment, names []Name, look Lookup) (map[sdk.Stream]Name, error) {
+	heirs := map[sdk.Stream]Name{}
 	for i, a := range as {
 		if lacksCuts(a, names[i]) {
-			ask = append(ask, a.Stream)
+			heirs[a.Stream] = committedName(a)
 		}
 	}
-	if ask == nil {
-		return nil
+	if len(heirs) == 0 {
+		return heirs, nil
 	}
-	known, err := look(ask)
-	for i, a := range as {
-		if err == nil && lacksCuts(a, names[i]) && !isKnown(known[a.Stream]) {
-			names[i] = committedName(a)
-		}
-	}
-	return err
+	known, err := look(slices.Collect(maps.Keys(heirs)))
+	maps.DeleteFunc(heirs, func(s sdk.Stream, _ Name) bool { return isKnown(known[s]) })
+	return heirs, err
 }
 
 func lacksCuts(a sdk.Assignment, name Name) bool {

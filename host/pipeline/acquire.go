@@ -28,7 +28,7 @@ func (s *starter) findNames(ctx context.Context) (err error) {
 		lookup = func(streams []sdk.Stream) (map[sdk.Stream]*coverage.Set, error) { return s.rawCoverage(ctx, streams) }
 	}
 	if s.names, err = offsetstore.Names(s.assigned, lookup); err == nil && lookup != nil {
-		err = offsetstore.Inherit(s.assigned, s.names, lookup)
+		err = s.inheritNames(ctx, lookup)
 	}
 	if err != nil {
 		return err

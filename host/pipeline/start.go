@@ -23,7 +23,6 @@ type starter struct {
 	streams    []*stream
 	assigned   []sdk.Assignment
 	ownCommits []int64
-	confirmed  []int64 // how far the sink had confirmed the previous run
 	gaps       []*sdk.Gap
 	keys       []sdk.Stream
 	successors []sdk.Stream
@@ -137,10 +136,10 @@ func (s *starter) refresh(ctx context.Context) bool {
 	reply := make(chan struct{})
 	s.box.post(func() {
 		s.streams = slices.DeleteFunc(slices.Clone(s.streams), func(st *stream) bool { return !s.owns(st) })
-		s.assigned, s.ownCommits, s.confirmed, s.gaps, s.proofs, s.keys, s.successors = nil, nil, nil, nil, nil, nil, nil
+		s.assigned, s.ownCommits, s.gaps, s.proofs, s.keys, s.successors = nil, nil, nil, nil, nil, nil
 		for _, st := range s.streams {
 			s.assigned, s.ownCommits, s.gaps = append(s.assigned, st.assignment), append(s.ownCommits, st.ownCommit()), append(s.gaps, st.gap)
-			s.keys, s.successors, s.confirmed = append(s.keys, st.key), append(s.successors, st.successor), append(s.confirmed, st.held.End())
+			s.keys, s.successors = append(s.keys, st.key), append(s.successors, st.successor)
 			if c, ok := s.proof(st); ok {
 				s.proofs = append(s.proofs, c)
 			}

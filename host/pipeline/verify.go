@@ -1,9 +1,12 @@
 package pipeline
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 
 	"github.com/twg-io/twg/host/internal/sinksession"
+	"github.com/twg-io/twg/host/offsetstore"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
 )
@@ -12,6 +15,7 @@ import (
 type acknowledged struct {
 	run    uint64
 	stream sdk.Stream
+	epoch  sdk.Epoch
 	held   []coverage.Interval
 }
 
@@ -33,8 +37,39 @@ func (a *assignments) verifyCoverage(ctx context.Context, stop <-chan struct{}) 
 	if err != nil {
 		return err
 	}
+	return a.mendUncovered(ctx, runs, sets)
+}
+
+func (a *assignments) mendUncovered(ctx context.Context, runs []acknowledged, sets map[sdk.Stream]*coverage.Set) error {
+	if a.cfg.deliversOnce() {
+		if err := a.voidUncovered(ctx, runs, sets); err == nil || sdk.KindOf(err) != sdk.KindFenced {
+			return err
+		}
+	}
 	a.box.post(func() { a.restartUncovered(runs, sets) })
 	return nil
+}
+
+// voidUncovered lets the runs go on: a restart would bring nothing back, and lose what is in flight.
+func (a *assignments) voidUncovered(ctx context.Context, runs []acknowledged, sets map[sdk.Stream]*coverage.Set) error {
+	for _, r := range runs {
+		lost := r.lostBy(cmp.Or(sets[r.stream], &coverage.Set{}))
+		if len(lost) == 0 {
+			continue
+		}
+		a.postAlarm(offsetstore.Forgotten(r.stream, lost[0].From, lost[len(lost)-1].Next))
+		if err := a.store.Record(ctx, sdk.LaneRaw, []sdk.CoverageRecord{{Stream: r.stream, Epoch: r.epoch, Void: lost}}); err != nil {
+			return fmt.Errorf("record what the sink has lost: %w", err)
+		}
+	}
+	return nil
+}
+
+func (r acknowledged) lostBy(set *coverage.Set) (lost []coverage.Void) {
+	for _, i := range r.held {
+		lost = append(lost, offsetstore.GapVoids(set, i.From, i.Next)...)
+	}
+	return lost
 }
 
 func (a *assignments) restartUncovered(runs []acknowledged, sets map[sdk.Stream]*coverage.Set) {
@@ -53,7 +88,7 @@ func (a *assignments) fetchAcknowledged(ctx context.Context, stop <-chan struct{
 	a.box.post(func() {
 		var out []acknowledged
 		for run, st := range a.byRun {
-			out = append(out, acknowledged{run, st.key, st.held.Clone().Held()})
+			out = append(out, acknowledged{run, st.key, st.epoch, st.held.Clone().Held()})
 		}
 		reply <- out
 	})

@@ -16,7 +16,7 @@ func Checker(store sdk.RecoveryStore, lane string, sink sdk.Sink, caps sdk.Capab
 		return nil
 	}
 	return func(ctx context.Context) error {
-		lost, streams, err := comparison{store, lane, own, caps.Upserts}.correct(ctx)
+		lost, streams, err := comparison{store, lane, own, caps.Typed() || caps.Upserts}.correct(ctx)
 		if lost > 0 {
 			alarm(fmt.Sprintf("sink %q no longer holds %d positions of %d streams that it had confirmed: its table or directory was emptied, restored to an older state or replaced. What raw still has of them is rebuilt",
 				lane, lost, streams))

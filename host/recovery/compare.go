@@ -18,8 +18,8 @@ type comparison struct {
 	store sdk.RecoveryStore
 	lane  string
 	sink  sdk.Inventory
-	// inOrder says that the sink also lists the positions that it was told to pass over.
-	inOrder bool
+	// typed sinks may list positions without having their rows, such as those an upsert passed over.
+	typed bool
 }
 
 // correct retracts what the sink has lost, so that it gets rebuilt, and counts that. It
@@ -71,7 +71,7 @@ func (c comparison) differences(ctx context.Context, streams []sdk.Stream) (out 
 
 func (c comparison) difference(s sdk.Stream, recorded, own *coverage.Set) sdk.CoverageRecord {
 	r := sdk.CoverageRecord{Stream: s, Lost: without(recorded.Held(), own)}
-	if !c.inOrder {
+	if !c.typed {
 		r.Held = without(own.Held(), recorded)
 	}
 	return r

@@ -72,6 +72,19 @@ func TestAResetStreamKeepsItsNameWhenRawIsReplaced(t *testing.T) {
 	w.want("b c d")
 }
 
+func TestANewRawRepeatsNothingFromBeforeAResetToTheEnd(t *testing.T) {
+	w := newWorld(t, from(topic, table, lake))
+	w.source.add("a", "b")
+	w.sh(catchUp+" && twg reset --stream orders --start latest --yes p.hcl", 0)
+	w.source.add("c")
+	w.sh(catchUp, 0)
+	w.replaceRaw()
+	w.sh(catchUp, 0, "secondaries get twice")
+	if raw, lake := w.sinks[0].holds(), w.sinks[1].holds(); raw != "a b c" || lake != "a b c c" {
+		t.Errorf("raw holds %q and the lake %q", raw, lake)
+	}
+}
+
 func prunedWorld(t *testing.T) *world {
 	w := newWorld(t, from(topic, table, lake))
 	w.source.add("a", "b", "c")
@@ -97,9 +110,9 @@ func TestWhatAnUpsertPassedOverStaysLost(t *testing.T) {
 	w.write("ingest.hcl", 0, `role = "ingest"`)
 	w.source.add(order(1, 1), order(2, 2))
 	w.sh("twg run --until-caught-up ingest.hcl && twg raw prune --below 1 --even-if-missing p.hcl", 0)
-	for range 2 {
-		w.sh("twg recover --sink db p.hcl", 1, "LOST: 1 position")
-	}
+	w.sh("twg recover --sink db p.hcl", 1, "LOST: 1 position")
+	w.edit(`"upsert"`, `"append"`)
+	w.sh("twg recover --sink db p.hcl", 1, "LOST: 1 position")
 }
 
 func TestADirectoryThatGatedSaysWhyItIsNoSecondary(t *testing.T) {
