@@ -30,6 +30,8 @@ type Decision struct {
 	// CommitFirst: there is no store, so the position itself must be committed
 	// to the broker before Start, or a crash could choose again.
 	CommitFirst bool
+	// atMost bounds a resolved position, so that what has expired unread shows as a gap.
+	atMost *int64
 }
 
 // Decide chooses where assigned stream a starts, which the store calls name.
@@ -55,9 +57,21 @@ func Decide(a sdk.Assignment, name sdk.Stream, own int64, cov *coverage.Set) Dec
 	}
 	d := withStore(a, name, c, cov)
 	if _, known := split(a.CommittedIncarnation); own < 0 && d.Alarm == "" && a.Committed >= 0 && known > cuts(name) {
-		d.Alarm = fmt.Sprintf("position %d of %s was committed under incarnation %q, which the sink does not know: it was restored or replaced; reading again from %d, so secondaries get twice what they hold only under that incarnation",
-			a.Committed, name, a.CommittedIncarnation, d.Position)
+		return d.behindUnknownCut(a, name)
 	}
+	return d
+}
+
+func (d Decision) behindUnknownCut(a sdk.Assignment, name sdk.Stream) Decision {
+	from := fmt.Sprint(d.Position)
+	if d.Resolve != nil {
+		from = "the earliest record"
+	}
+	if Uncut(a.CommittedIncarnation) == Uncut(name.Incarnation) {
+		d.atMost = &a.Committed
+	}
+	d.Alarm = fmt.Sprintf("position %d of %s was committed under incarnation %q, which the sink does not know: it was restored or replaced; reading again from %s, so secondaries get twice what they hold only under that incarnation",
+		a.Committed, name, a.CommittedIncarnation, from)
 	return d
 }
 
@@ -130,7 +144,7 @@ func AfterAll(s sdk.Stream, cov *coverage.Set, used int64) Decision {
 
 // Forgotten is the alarm about lost records of a stream that cannot be reread.
 func Forgotten(s sdk.Stream, from, next int64) string {
-	return fmt.Sprintf("the gating sink lacks positions [%d,%d) of %s, which were delivered before and cannot be had again: it was restored or replaced", from, next, s)
+	return fmt.Sprintf("the gating sink lacks positions [%d,%d) of %s, which were delivered before and cannot be had again: it was restored or replaced. A secondary that lacks them cannot get them either", from, next, s)
 }
 
 // initial returns the query for a stream with no stored position.
@@ -146,6 +160,9 @@ func initial(a sdk.Assignment, foreign bool) *sdk.Query {
 // lasting, it is recorded even if it skips nothing: after a restart the source might find
 // a later one, and what lies between would be lost without an alarm.
 func (d Decision) Resolved(position int64) Decision {
+	if d.atMost != nil {
+		position = min(position, *d.atMost)
+	}
 	d.Position, d.Resolve = position, nil
 	if !d.CommitFirst && (position > 0 || !d.Lasting) {
 		d.Void = Begins(position)

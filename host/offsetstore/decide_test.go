@@ -159,3 +159,15 @@ func TestAfterAll(t *testing.T) {
 		}
 	}
 }
+
+func TestAnUnknownResetHidesNoGap(t *testing.T) {
+	for _, c := range []struct {
+		committed      string
+		earliest, want int64
+	}{{"i~1", 30, 30}, {"i~1", 50, 40}, {"deleted~1", 50, 50}} {
+		a := sdk.Assignment{Stream: named("i"), Committed: 40, CommittedIncarnation: c.committed}
+		if d := Decide(a, a.Stream, sdk.NoPosition, set()).Resolved(c.earliest); d.Position != c.want || d.Void != Begins(c.want) {
+			t.Errorf("%+v: %+v", c, d)
+		}
+	}
+}
