@@ -4,29 +4,26 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"syscall"
 	"testing"
 )
 
-func replacedAfter(t *testing.T, change func(name string) error) *syscall.Stat_t {
-	name, stat := filepath.Join(t.TempDir(), "p.hcl"), &syscall.Stat_t{}
-	if err := errors.Join(os.WriteFile(name, nil, 0o600), change(name), replaceFile(name, []byte("new")), syscall.Stat(name, stat)); err != nil {
-		t.Fatal(err)
+// unusualOwner differs from that of a new file as far as this user may choose.
+func unusualOwner() (uid, gid int) {
+	if os.Geteuid() == 0 {
+		return 12, 34
 	}
-	return stat
+	groups, _ := os.Getgroups()
+	others := slices.DeleteFunc(groups, func(g int) bool { return g == os.Getegid() })
+	return os.Geteuid(), append(others, os.Getegid())[0]
 }
 
-func TestReplacedFileKeepsOwnerAndGroup(t *testing.T) {
-	if os.Geteuid() != 0 {
-		t.Skip("only root can give a file away")
-	}
-	if got := replacedAfter(t, func(name string) error { return os.Chown(name, 12, 34) }); got.Uid != 12 || got.Gid != 34 {
-		t.Errorf("it belongs to %d:%d", got.Uid, got.Gid)
-	}
-}
-
-func TestReplacedFileKeepsItsModeDespiteTheUmask(t *testing.T) {
-	if got := replacedAfter(t, func(name string) error { return os.Chmod(name, 0o666) }); got.Mode&0o777 != 0o666 {
-		t.Errorf("its mode is %o", got.Mode)
+func TestReplacedFileKeepsOwnerGroupAndMode(t *testing.T) {
+	name, got := filepath.Join(t.TempDir(), "p.hcl"), &syscall.Stat_t{}
+	uid, gid := unusualOwner()
+	err := errors.Join(os.WriteFile(name, nil, 0o600), os.Chown(name, uid, gid), os.Chmod(name, 0o666), replaceFile(name, []byte("new")), syscall.Stat(name, got))
+	if err != nil || int(got.Uid) != uid || int(got.Gid) != gid || got.Mode&0o777 != 0o666 {
+		t.Errorf("it belongs to %d:%d, with mode %o: %v", got.Uid, got.Gid, got.Mode, err)
 	}
 }
