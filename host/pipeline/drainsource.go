@@ -15,7 +15,7 @@ var errDrainTimeout = errors.New("a fifth of shutdown_timeout has passed: raise 
 func (p *Pipeline) requestStop() {
 	switch src := p.in.current(); {
 	case p.leaving():
-	case p.cfg.SourceCaps.Drains && src.isOpen():
+	case p.cfg.SourceCaps.Drains && src != nil:
 		p.shutdown.since = time.Now()
 		p.wg.Go(func() { p.drainSource(src) })
 	default:
@@ -27,8 +27,18 @@ func (p *Pipeline) requestStop() {
 func (e *env) drainSource(src *source) {
 	ctx, cancel := context.WithTimeoutCause(src.life, e.cfg.ShutdownTimeout/5, errDrainTimeout)
 	defer cancel()
-	if err := src.reader.(sdk.Drainer).Drain(ctx); err != nil {
+	if err := src.drain(ctx); err != nil {
 		e.log.Warn("the source was not read to its end; any records that it still holds are lost", "error", err)
 	}
 	e.box.post(func() { e.stop(nil) })
+}
+
+// drain waits for a source that is still opening, since that may have taken records already.
+func (s *source) drain(ctx context.Context) error {
+	select {
+	case <-s.opened:
+		return s.reader.(sdk.Drainer).Drain(ctx)
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	}
 }

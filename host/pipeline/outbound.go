@@ -47,10 +47,10 @@ func (o *outbound) isCurrent(ses *session) bool { return o.ses == ses }
 
 func (o *outbound) empty() bool { return len(o.items) == 0 }
 
-// drained reports whether a stop can stop waiting for the sink. It does not wait
-// for a session to reopen, because unanswered records are simply read again.
+// drained reports whether a stop can stop waiting for the sink. It waits for a
+// session to open only if the unanswered records cannot be read again.
 func (o *outbound) drained() bool {
-	return len(o.sent) == 0 && (o.halting() || !o.isOpen() || o.empty())
+	return len(o.sent) == 0 && (o.halting() || o.empty() || !o.isOpen() && !o.cfg.deliversOnce())
 }
 
 // queued returns the bytes that no writer has taken yet.

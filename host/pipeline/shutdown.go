@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"time"
 )
 
@@ -23,9 +24,8 @@ type shutdown struct {
 	timer   *time.Timer
 }
 
-// ErrShutdownTimeout means that a graceful stop ran out of time. Nothing is lost:
-// uncommitted records are read again.
-var ErrShutdownTimeout = errors.New("shutdown_timeout passed before everything in flight was durable; it will be read again")
+// ErrShutdownTimeout means that a graceful stop ran out of time.
+var ErrShutdownTimeout = errors.New("shutdown_timeout passed before everything in flight was durable")
 
 func (e *env) stopping() bool { return e.shutdown.begun }
 
@@ -66,11 +66,18 @@ func (p *Pipeline) drained() bool {
 	}
 	if !time.Now().Before(p.shutdown.drainBy) {
 		if !p.out.empty() || p.commits.busy {
-			p.stop(ErrShutdownTimeout)
+			p.stop(p.timeoutError())
 		}
 		return true
 	}
 	return p.out.drained() && !p.commits.busy && p.doneCommitting()
+}
+
+func (p *Pipeline) timeoutError() error {
+	if p.cfg.deliversOnce() && !p.out.empty() {
+		return fmt.Errorf("%w; the source cannot send it again, so what the sink has not stored is lost", ErrShutdownTimeout)
+	}
+	return fmt.Errorf("%w; it will be read again", ErrShutdownTimeout)
 }
 
 // doneCommitting reports whether a stop has committed all it can. The next start

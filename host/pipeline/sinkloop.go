@@ -61,7 +61,7 @@ func (p *Pipeline) onSessionOpened(ses *session) {
 // onSessionFailed handles a session that has ended or could not be opened.
 func (p *Pipeline) onSessionFailed(ses *session, err error, retryAt time.Time) {
 	wasOpen := p.out.detach(ses, retryAt)
-	if p.stopping() || p.haltForRefusals(err) {
+	if p.stopping() && p.out.drained() || p.haltForRefusals(err) {
 		return
 	}
 	p.out.history.restarted()

@@ -31,7 +31,9 @@ func (p *Pipeline) runSource(ctx, end context.Context) {
 
 // serveSource opens src and returns when it has failed or must stop.
 func (p *Pipeline) serveSource(ctx, end context.Context, src *source) error {
-	p.box.post(func() { p.onSourceOpening(src) })
+	if err := p.attachSource(ctx, src); err != nil {
+		return err
+	}
 	reader, err := p.cfg.Source.Open(ctx, &events{p: p, src: src})
 	if err != nil {
 		return err
@@ -53,9 +55,22 @@ func (p *Pipeline) serveSource(ctx, end context.Context, src *source) error {
 	return err
 }
 
-func (p *Pipeline) onSourceOpening(src *source) {
-	p.in.attach(src)
-	p.health.budget.ForgetCredit()
+// attachSource makes src known to the loop before it opens, so that a stop can drain it.
+// Once a stop has begun, it waits for the end instead.
+func (p *Pipeline) attachSource(ctx context.Context, src *source) error {
+	attached := make(chan struct{})
+	p.box.post(func() {
+		if !p.leaving() {
+			p.in.attach(src)
+			p.health.budget.ForgetCredit()
+			close(attached)
+		}
+	})
+	select {
+	case <-attached:
+	case <-ctx.Done():
+	}
+	return ctx.Err()
 }
 
 // onSourceFailed drops everything that the source was assigned.

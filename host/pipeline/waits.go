@@ -105,7 +105,7 @@ func (h *health) wait(s *Status) Wait {
 
 func (o *outbound) wait(s *Status, fileAge time.Duration) Wait {
 	switch {
-	case o.stopping() && len(o.sent) == 0:
+	case o.stopping() && o.drained():
 		return Wait{}
 	case s.SinkError != nil:
 		return Wait{Reason: "reopening after: " + s.SinkError.Error(), Since: s.Observed.SinkSince, Until: o.history.retryAt, Vague: true}
