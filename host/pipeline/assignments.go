@@ -60,6 +60,8 @@ func newAssignments(e *env, gate *ackgate.Gate, commits *committer, lanes laneCo
 
 func (a *assignments) count() int { return len(a.streams) }
 
+func (a *assignments) allStarted() bool { return a.runCount() == a.count() }
+
 // isCurrent reports whether st has been neither dropped nor assigned again.
 func (a *assignments) isCurrent(st *stream) bool { return a.streams[st.assignment.Stream] == st }
 

@@ -20,5 +20,13 @@ func backoff(n int) time.Duration {
 	return sinksession.Backoff{Max: longestPause}.Delay(n)
 }
 
+// sinkBackoff is for the gating sink. Where a stop waits for that, it must not sleep through its return.
+func (c *Config) sinkBackoff() sinksession.Backoff {
+	if c.deliversOnce() {
+		return sinksession.Backoff{Max: min(longestPause, max(c.ShutdownTimeout/10, backoff(1)))}
+	}
+	return sinksession.Backoff{Max: longestPause}
+}
+
 // pause waits for d. It returns false if ctx ends first.
 func pause(ctx context.Context, d time.Duration) bool { return sinksession.Pause(ctx, d) }

@@ -6,6 +6,7 @@ import "time"
 type inbound struct {
 	*env
 	src    *source // nil between a failure and the next attempt
+	next   *source // waits to be attached
 	topics topics
 
 	restarts     int
@@ -17,7 +18,10 @@ type inbound struct {
 // current returns the source whose events count, or nil.
 func (in *inbound) current() *source { return in.src }
 
-func (in *inbound) attach(src *source) { in.src, in.topics = src, topics{} }
+func (in *inbound) attachNext() {
+	in.src, in.next, in.topics = in.next, nil, topics{}
+	close(in.src.attached)
+}
 
 // detach records why src ended and reports whether it was the current source. One
 // that opened but delivered nothing counts as having been down all along.

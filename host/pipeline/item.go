@@ -77,13 +77,17 @@ func (it *item) span(s sdk.Stream, run uint64) int {
 	return slices.IndexFunc(it.batch.Spans, func(sp sdk.Span) bool { return sp.Run == run && sp.Stream == s })
 }
 
-// dropRuns gives up on the spans of these runs.
-func (it *item) dropRuns(runs map[uint64]*stream) {
+// dropRuns gives up on the spans of these runs, and returns how many positions were left of them.
+func (it *item) dropRuns(runs map[uint64]*stream) (positions int64) {
 	for i, s := range it.batch.Spans {
 		if runs[s.Run] != nil {
+			for _, l := range it.left[i] {
+				positions += l.Next - l.From
+			}
 			it.left[i] = nil
 		}
 	}
+	return positions
 }
 
 // wanted reports whether anything is left.

@@ -1,6 +1,7 @@
 package pipeline
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -109,10 +110,14 @@ func (o *outbound) send(it *item) {
 
 // dropRuns makes sure that nothing of these runs is sent again.
 func (o *outbound) dropRuns(runs map[uint64]*stream) {
+	var unconfirmed int64
 	o.items = slices.DeleteFunc(o.items, func(it *item) bool {
-		it.dropRuns(runs)
+		unconfirmed += it.dropRuns(runs)
 		return o.releaseIfDone(it)
 	})
+	if unconfirmed > 0 && o.cfg.deliversOnce() {
+		o.alarm(fmt.Sprintf("records that the sink has not confirmed are given up, and the source cannot send them again: %d may be lost", unconfirmed))
+	}
 }
 
 func (o *outbound) releaseIfDone(it *item) bool {

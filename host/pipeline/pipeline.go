@@ -1,6 +1,7 @@
 package pipeline
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -22,6 +23,7 @@ type Pipeline struct {
 	secondaries *secondaries
 	watchdog    watchdog
 	heldShare   heldShare
+	drain       sourceDrain
 	nextCommit  time.Time // see commitIfDue
 
 	// goWrite runs f off the loop, with a context that ends when nothing more is written.
@@ -87,7 +89,7 @@ func (p *Pipeline) ingest(ctx context.Context) error {
 	p.loop(ctx)
 
 	p.closeAll(end, stopReading)
-	err := p.shutdown.err
+	err := cmp.Or(p.shutdown.err, p.drain.err)
 	if err == nil && p.cfg.UntilCaughtUp {
 		err = p.catchUpSecondaries(ctx)
 	}
@@ -105,7 +107,7 @@ func (p *Pipeline) ingest(ctx context.Context) error {
 
 // loop handles events until a stop has drained the pipeline.
 func (p *Pipeline) loop(ctx context.Context) {
-	tick := time.NewTicker(min(max(p.cfg.MaxAckDelay/10, 10*time.Millisecond), time.Second))
+	tick := time.NewTicker(min(max(min(p.cfg.MaxAckDelay, p.cfg.ShutdownTimeout)/10, 10*time.Millisecond), time.Second))
 	defer tick.Stop()
 	stop := ctx.Done()
 	for !p.drained() {
@@ -123,6 +125,8 @@ func (p *Pipeline) loop(ctx context.Context) {
 
 // advance does whatever has become due through the latest events or with time.
 func (p *Pipeline) advance() {
+	p.replaceSource()
+	p.extendDrain()
 	p.out.resumeIfDue()
 	p.flushIfDue()
 	p.commitIfDue()

@@ -8,11 +8,12 @@ import (
 // sendLater resends the retryable parts of an item after a backoff.
 func (o *outbound) sendLater(it *item) {
 	it.attempts++
+	delay := o.cfg.sinkBackoff().Delay(it.attempts)
 	if now := time.Now(); !o.history.retryAt.After(now) {
-		o.history.retryAt = now.Add(backoff(it.attempts))
+		o.history.retryAt = now.Add(delay)
 	}
 	ses := o.ses
-	time.AfterFunc(backoff(it.attempts), func() {
+	time.AfterFunc(delay, func() {
 		o.box.post(func() {
 			if o.ses == ses && it.inFlight == 0 { // otherwise it has been resent already
 				o.send(it)
@@ -37,9 +38,10 @@ func (o *outbound) rewind(it *item, writeErr error) {
 		return
 	}
 	it.attempts++
-	o.resumeAt = time.Now().Add(backoff(it.attempts))
+	delay := o.cfg.sinkBackoff().Delay(it.attempts)
+	o.resumeAt = time.Now().Add(delay)
 	o.history.retryAt = o.resumeAt
-	time.AfterFunc(backoff(it.attempts), o.box.nudge)
+	time.AfterFunc(delay, o.box.nudge)
 	o.flush(o.lastSeq)
 	if it.attempts%rewindsPerSession == 0 && writeErr != nil {
 		o.ses.Fail(errors.Join(errNoProgress, writeErr))

@@ -12,7 +12,7 @@ import (
 // stops. end bounds the final close.
 func (p *Pipeline) runSink(ctx, end context.Context) {
 	var current *session
-	loop := sinksession.Loop{Backoff: sinksession.Backoff{Max: longestPause}, Stop: p.stopSink, OnRetry: func(err error, delay time.Duration) {
+	loop := sinksession.Loop{Backoff: p.cfg.sinkBackoff(), Stop: p.stopSink, OnRetry: func(err error, delay time.Duration) {
 		ses, retry := current, time.Now().Add(delay)
 		p.box.post(func() { p.onSessionFailed(ses, err, retry) })
 	}}

@@ -16,6 +16,8 @@ type source struct {
 	began     time.Time
 	delivered bool // at least one batch; owned by the loop
 
+	// attached is closed once it may open.
+	attached chan struct{}
 	// opened is closed once reader is set.
 	opened chan struct{}
 	reader sdk.Reader
@@ -26,7 +28,7 @@ type source struct {
 }
 
 func newSource(ctx context.Context) *source {
-	src := &source{credit: newCredit(), began: time.Now(), opened: make(chan struct{}), failed: make(chan struct{})}
+	src := &source{credit: newCredit(), began: time.Now(), attached: make(chan struct{}), opened: make(chan struct{}), failed: make(chan struct{})}
 	src.life, src.cancel = context.WithCancel(ctx)
 	return src
 }

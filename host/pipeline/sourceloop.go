@@ -58,29 +58,38 @@ func (p *Pipeline) serveSource(ctx, end context.Context, src *source) error {
 // attachSource makes src known to the loop before it opens, so that a stop can drain it.
 // Once a stop has begun, it waits for the end instead.
 func (p *Pipeline) attachSource(ctx context.Context, src *source) error {
-	attached := make(chan struct{})
-	p.box.post(func() {
-		if !p.leaving() {
-			p.in.attach(src)
-			p.health.budget.ForgetCredit()
-			close(attached)
-		}
-	})
+	p.box.post(func() { p.in.next = src })
 	select {
-	case <-attached:
+	case <-src.attached:
 	case <-ctx.Done():
 	}
 	return ctx.Err()
 }
 
-// onSourceFailed drops everything that the source was assigned.
+// outlivesSource reports whether the host has the only copy of records whose source has failed.
+func (p *Pipeline) outlivesSource() bool {
+	return p.in.current() == nil && p.cfg.deliversOnce() && !p.out.empty()
+}
+
+// replaceSource drops what a failed source was assigned, and lets the next one open.
+// Records that outlive their source are written first, since a new start would fence them.
+func (p *Pipeline) replaceSource() {
+	if p.in.current() != nil || p.outlivesSource() {
+		return
+	}
+	p.assigned.dropAll()
+	if p.in.next != nil && !p.leaving() {
+		p.in.attachNext()
+	}
+}
+
 func (p *Pipeline) onSourceFailed(src *source, err error, retryAt time.Time) {
 	if !p.in.detach(src, err, retryAt) {
 		return
 	}
 	p.health.budget.ForgetCredit()
 	p.commits.sourceGone()
-	p.assigned.dropAll()
+	p.replaceSource()
 	if sdk.KindOf(err) == sdk.KindFatal {
 		p.halt(err)
 	} else if !p.stopping() && !alreadyLogged(err) {

@@ -59,7 +59,7 @@ func (s *starter) run(ctx context.Context, delayed bool) {
 	}
 	var failure error
 	for fails := 0; ctx.Err() == nil; fails++ {
-		if (fails > 0 || delayed) && !pause(ctx, backoff(fails+1)) {
+		if (fails > 0 || delayed) && !pause(ctx, s.cfg.sinkBackoff().Delay(fails+1)) {
 			return
 		}
 		if !s.refresh(ctx) {

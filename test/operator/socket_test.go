@@ -46,3 +46,12 @@ func TestSkipWhatAPeerSendsAgain(t *testing.T) {
 	w.sh("twg reset --stream s --yes p.hcl", 2, "cannot read a stream anew")
 	w.start("run", "p.hcl").Eventually("all records", func() bool { return w.sinks[0].holds() == "a b c" })
 }
+
+func TestAStopRightAfterTheFirstWriteLosesNothing(t *testing.T) {
+	w := newWorld(t, from(sender, table))
+	const values = "a b c d e f g h i j k l"
+	for value := range strings.FieldsSeq(values) {
+		w.source.add(value)
+	}
+	w.want(values)
+}
