@@ -46,13 +46,20 @@ func (p *Pipeline) drainSource(src *source) {
 
 // extendDrain counts the drain's fifth from when the sink can take records, up to three fifths in all.
 func (p *Pipeline) extendDrain() {
-	if p.drain.timer == nil || p.out.isOpen() && p.health.writes.failures == 0 && p.assigned.allStarted() {
+	if p.drain.timer == nil || !p.sinkHoldsUpDrain() {
 		return
 	}
 	fifth := p.cfg.ShutdownTimeout / 5
 	left := 3*fifth - time.Since(p.shutdown.since)
 	p.drain.heldUp = left < fifth
 	p.drain.timer.Reset(min(fifth, left))
+}
+
+// sinkHoldsUpDrain reports whether the sink fails, or is silent while the budget is used up.
+func (p *Pipeline) sinkHoldsUpDrain() bool {
+	silent := time.Since(p.out.totals.lastDurable) > p.cfg.ShutdownTimeout/20
+	return !p.out.isOpen() || p.health.writes.failures > 0 || !p.assigned.allStarted() ||
+		silent && !p.out.empty() && (p.health.paused() || p.health.usedUp())
 }
 
 func (p *Pipeline) onSourceDrained(err error) {

@@ -71,3 +71,29 @@ func TestAStopDrainsTheSourceWithinItsTimeout(t *testing.T) {
 		})
 	}
 }
+
+func TestADrainWaitsForASilentSinkThatHoldsTheBudget(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		topic, back := newTopic(1, 3000), time.Now().Add(14*time.Second)
+		topic.valueSize = 64 << 10
+		cfg := storeConfig(topic, &fakeSink{store: newStore(), script: func(*fakeWriter, *sdk.Batch) bool {
+			return !pause(t.Context(), time.Until(back))
+		}})
+		cfg.Source, cfg.SourceCaps.Drains = holdingSource{cfg.Source.(*fakeSource), time.Hour}, true
+		if err := stopAfter(t, time.Second, cfg); !errors.Is(err, errDrainHeldUp) {
+			t.Error(err)
+		}
+	})
+}
+
+func TestADrainDoesNotBlameASinkThatIsBackAndFillsAFile(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sink := sinkAwayFor(time.Second / 2)
+		sink.hold = true
+		cfg := onceConfig(sink)
+		cfg.Source, cfg.SourceCaps.Drains, cfg.MaxAckDelay = holdingSource{cfg.Source.(*fakeSource), time.Hour}, true, time.Minute
+		if err := stopAfter(t, time.Second, cfg); err != nil {
+			t.Error(err)
+		}
+	})
+}

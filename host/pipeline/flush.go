@@ -16,7 +16,8 @@ func (p *Pipeline) flushIfDue() {
 }
 
 func (p *Pipeline) needsReceiptsNow() bool {
-	return p.health.paused() || p.stopping() || p.outlivesSource() || p.assigned.awaitsReceipts() || p.cfg.UntilCaughtUp && p.allReceived()
+	return p.health.paused() || p.stopping() || p.outlivesSource() || p.leaving() && p.health.writes.failures > 0 ||
+		p.assigned.awaitsReceipts() || p.cfg.UntilCaughtUp && p.allReceived()
 }
 
 // fileAge is how long the gating sink may currently take to fill a file. It is zero

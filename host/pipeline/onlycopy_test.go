@@ -114,3 +114,20 @@ func TestAnAlarmCountsRecordsThatAreGivenUp(t *testing.T) {
 		}
 	})
 }
+
+func TestAnAlarmCountsFencedRecords(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var log strings.Builder
+		cfg := onceConfig(&fakeSink{store: newStore(), script: func(w *fakeWriter, b *sdk.Batch) bool {
+			s := b.Spans[0]
+			if s.Next == 30 {
+				w.ses.Report(sdk.Receipt{Seq: b.Seq, Outcomes: []sdk.Outcome{{Kind: sdk.Fenced, Stream: s.Stream, Run: s.Run, From: s.From, Next: s.Next}}})
+			}
+			return s.Next == 30
+		}})
+		cfg.Logger = slog.New(slog.NewTextHandler(&log, nil))
+		if err := stopAfter(t, time.Second, cfg); !strings.Contains(log.String(), ": 3 may be lost") {
+			t.Errorf("%v\n%s", err, &log)
+		}
+	})
+}

@@ -60,8 +60,8 @@ func (p *Pipeline) onOutcome(it *item, o *sdk.Outcome) {
 			p.haltRejected(o)
 		}
 	case sdk.Fenced:
+		p.assigned.fenced(o.Run, it.batch.Spans[i].Epoch, o.Reason) // first, as it counts what is left
 		it.left[i] = nil
-		p.assigned.fenced(o.Run, it.batch.Spans[i].Epoch, o.Reason)
 	}
 }
 

@@ -74,8 +74,8 @@ func (p *Pipeline) drained() bool {
 }
 
 func (p *Pipeline) timeoutError() error {
-	if p.cfg.deliversOnce() && !p.out.empty() {
-		return fmt.Errorf("%w; the source cannot send it again, so what the sink has not stored is lost", ErrShutdownTimeout)
+	if p.cfg.deliversOnce() {
+		return fmt.Errorf("%w; the source cannot send records again, so anything that the sink has not stored is lost", ErrShutdownTimeout)
 	}
 	return fmt.Errorf("%w; it will be read again", ErrShutdownTimeout)
 }

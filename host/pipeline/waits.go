@@ -40,12 +40,19 @@ func (p *Pipeline) waits(s *Status) []Wait {
 	if p.cfg.Role != RoleRecovery {
 		source, sink := p.commits.wait(), cmp.Or(schemaWait(p.cfg.Tables, ""), p.out.wait(s, p.fileAge()))
 		if !p.stopping() {
-			source = cmp.Or(p.in.wait(s), p.streamsWait(s), source, p.health.wait(s))
+			source = cmp.Or(p.outlivedWait(), p.in.wait(s), p.streamsWait(s), source, p.health.wait(s))
 		}
 		source.Part, sink.Part = PartSource, PartSink
 		all = append(all, source, sink)
 	}
 	return slices.DeleteFunc(append(all, p.secondaries.waits()...), func(w Wait) bool { return w.Reason == "" })
+}
+
+func (p *Pipeline) outlivedWait() Wait {
+	if !p.outlivesSource() {
+		return Wait{}
+	}
+	return Wait{Reason: "it has failed, and is reopened once the sink confirms what it had delivered", Since: p.in.failingSince}
 }
 
 func (p *Pipeline) streamsWait(s *Status) Wait {
