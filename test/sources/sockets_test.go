@@ -9,16 +9,17 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/twg-io/twg/test/services/daemon"
 )
 
 func freeAddress(t *testing.T) string {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	port, err := daemon.FreePort()
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer l.Close()
-	return l.Addr().String()
+	return fmt.Sprint("127.0.0.1:", port)
 }
 
 // peer sends numbered records for as long as it lives. It forgets a record as

@@ -50,3 +50,14 @@ func TestStopKillsWhatDoesNotEnd(t *testing.T) {
 		t.Error("it still lives")
 	}
 }
+
+func TestNoPortIsGivenTwice(t *testing.T) {
+	given := map[int]bool{}
+	for range 600 {
+		port, err := FreePort()
+		if err != nil || given[port] {
+			t.Fatalf("port %d, after %d others: %v", port, len(given), err)
+		}
+		given[port] = true
+	}
+}
