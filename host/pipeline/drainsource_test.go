@@ -97,3 +97,21 @@ func TestADrainDoesNotBlameASinkThatIsBackAndFillsAFile(t *testing.T) {
 		}
 	})
 }
+
+func TestADrainWaitsForAStoreThatStartsNoStream(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		back := time.Now().Add(7 * time.Second)
+		sink := &fakeSink{store: newStore(), onAcquired: func() error {
+			if time.Now().Before(back) {
+				return errors.New("connection reset")
+			}
+			return nil
+		}}
+		cfg := onceConfig(sink)
+		cfg.Source, cfg.SourceCaps.Drains = holdingSource{cfg.Source.(*fakeSource), 9 * time.Second}, true
+		err := stopAfter(t, time.Second, cfg)
+		if held := sink.store.set(part(0)).FirstHole(); err != nil || held != 31 {
+			t.Errorf("the sink holds %d: %v", held, err)
+		}
+	})
+}
