@@ -76,6 +76,7 @@ func (sec *secondaries) recoverUntilStopped(ctx context.Context) {
 			close(sec.stopRecovery)
 			defer time.AfterFunc(sec.cfg.ShutdownTimeout-sec.cfg.gracePeriod(), cancel).Stop()
 		case <-ended:
+			sec.recount(work)
 			return
 		}
 	}
@@ -109,4 +110,18 @@ func (sec *secondaries) recoverBacklog(ctx context.Context) error {
 		}
 	}
 	return errors.Join(failed...)
+}
+
+// recountTimeout is how much longer a stop may take for the sake of its summary.
+const recountTimeout = time.Second
+
+// recount brings the backlogs up to date for the final status.
+func (sec *secondaries) recount(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, recountTimeout)
+	defer cancel()
+	for _, w := range sec.workers {
+		if err := w.Recount(ctx); err != nil {
+			sec.log.Info("what a secondary lacks could not be counted a last time; twg status tells", "sink", w.lane, "error", err)
+		}
+	}
 }

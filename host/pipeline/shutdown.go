@@ -101,6 +101,7 @@ func (p *Pipeline) closeAll(end context.Context, stopReading func()) {
 	p.reportUnwritten()
 	p.assigned.abandonRevokes()
 	p.secondaries.drain(end)
+	p.secondaries.recount(end)
 	p.final = p.snapshot()
 }
 

@@ -21,6 +21,7 @@ const (
 
 // plan puts windows for what is missing into the store.
 func (r *Worker) plan(ctx context.Context, streams []sdk.Stream, o Options) error {
+	began := time.Now()
 	known, err := Read(ctx, r.cfg.Store, r.cfg.Lane, streams)
 	if err != nil {
 		return err
@@ -58,10 +59,7 @@ func (r *Worker) plan(ctx context.Context, streams []sdk.Stream, o Options) erro
 			}
 		}
 	}
-	r.mu.Lock()
-	b.Rebuilt, b.SetAside, b.Err, b.At = r.backlog.Rebuilt, r.backlog.SetAside, r.backlog.Err, time.Now()
-	r.backlog = b
-	r.mu.Unlock()
+	r.setBacklog(b, began)
 	return nil
 }
 

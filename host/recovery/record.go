@@ -75,7 +75,7 @@ func (r *Worker) record(ctx context.Context, records ...sdk.CoverageRecord) erro
 	return nil
 }
 
-// countRebuilt keeps the backlog current: the next plan may be hours away.
+// countRebuilt keeps the backlog current between two counts.
 func (r *Worker) countRebuilt(records []sdk.CoverageRecord) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

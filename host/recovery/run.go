@@ -91,6 +91,7 @@ func (r *Worker) All(ctx context.Context) (windows int, err error) {
 // nothing seems to be missing. After a window fails, Once moves on to the next,
 // unless no session can be opened or several fail in a row.
 func (r *Worker) Once(ctx context.Context, streams []sdk.Stream, o Options) (windows int, err error) {
+	defer r.keepCounting(ctx, streams)()
 	checkErr := r.checkIfDue(ctx)
 	if err := r.plan(ctx, streams, o); err != nil {
 		return 0, err

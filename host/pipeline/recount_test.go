@@ -1,0 +1,48 @@
+package pipeline
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/twg-io/twg/sdk"
+)
+
+// slowRebuild runs a rebuild of 3 times 2,000 positions that takes minutes. Raw has twice as many.
+func slowRebuild(t *testing.T, role Role) (p *Pipeline, raw *fakeRaw, stop func()) {
+	topic, raw, slow := newTopic(3, 4000), newFakeRaw(), newFakeTable(false)
+	slow.script = func(w *fakeWriter, b *sdk.Batch) bool {
+		receipt := sdk.AllOutcome(w.ses.ID, b, sdk.Durable, "")
+		time.AfterFunc(7*time.Second, func() { w.ses.Report(receipt) })
+		return true
+	}
+	first := behindRaw(topic, raw, slow, nil, RoleIngest)
+	first.Secondaries, first.UntilCaughtUp = nil, true
+	if err := New(first).Run(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	raiseFloors(t, raw, 3, 2000)
+	p, stop = launch(t, behindRaw(newTopic(0, 0), raw, slow, nil, role))
+	pause(t.Context(), time.Second)
+	return p, raw, stop
+}
+
+func TestTheBacklogGrowsDuringARebuild(t *testing.T) {
+	for _, role := range []Role{RoleBoth, RoleRecovery} {
+		synctest.Test(t, func(t *testing.T) {
+			p, raw, stop := slowRebuild(t, role)
+			want := func(when string, positions int64) {
+				if b := p.Status().Backlog(); b.Positions+b.Rebuilt != positions || b.Live != 12000-positions {
+					t.Errorf("role %v, %s: %+v, want %d rebuilt or to rebuild", role, when, b.Backlog, positions)
+				}
+			}
+			want("at first", 6000)
+			raiseFloors(t, raw, 3, 3000)
+			pause(t.Context(), 5*time.Second)
+			want("five seconds later", 9000)
+			raiseFloors(t, raw, 3, 4000)
+			stop()
+			want("after the stop", 12000)
+		})
+	}
+}

@@ -1,0 +1,51 @@
+package recovery
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/twg-io/twg/host/internal/sinksession"
+	"github.com/twg-io/twg/sdk"
+)
+
+// restPerCount keeps counting cheap where many streams are behind: the pause is so many
+// times as long as the last count took, up to a minute.
+const restPerCount = 20
+
+// Recount reads the backlog from the store. It is safe to call from any goroutine.
+func (r *Worker) Recount(ctx context.Context) error { return r.recount(ctx, nil) }
+
+func (r *Worker) recount(ctx context.Context, streams []sdk.Stream) error {
+	began := time.Now()
+	known, err := Read(ctx, r.cfg.Store, r.cfg.Lane, streams)
+	if err == nil {
+		r.setBacklog(Add(known), began)
+	}
+	return err
+}
+
+// keepCounting follows what the live lane sheds and other hosts rebuild until the next
+// plan, which may be hours away.
+func (r *Worker) keepCounting(ctx context.Context, streams []sdk.Stream) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var wg sync.WaitGroup
+	wg.Go(func() {
+		for rest := recordEvery; sinksession.PauseOrStop(ctx, r.cfg.Stop, rest); {
+			began := time.Now()
+			_ = r.recount(ctx, streams) // the rebuild reports a store that fails
+			rest = min(max(recordEvery, restPerCount*time.Since(began)), time.Minute)
+		}
+	})
+	return func() { cancel(); wg.Wait() }
+}
+
+// setBacklog takes a count that began at the given time, unless a later one has overtaken it.
+func (r *Worker) setBacklog(b Backlog, at time.Time) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if old := r.backlog; !at.Before(old.At) {
+		b.Rebuilt, b.SetAside, b.Err, b.At = old.Rebuilt, old.SetAside, old.Err, at
+		r.backlog = b
+	}
+}
