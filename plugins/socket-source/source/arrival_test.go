@@ -75,7 +75,7 @@ func TestDropWhileItWaits(t *testing.T) {
 	h.await("1", "2", "3", "4", "5", "6")
 }
 
-// TestBackpressure: without credit nothing is read, and a peer cannot write for
+// TestBackpressure: without credit reading stops, and a peer cannot write for
 // ever.
 func TestBackpressure(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "s")

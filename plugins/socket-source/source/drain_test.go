@@ -168,3 +168,16 @@ func TestDrainDoesNotWaitForTheAddress(t *testing.T) {
 		t.Errorf("%v; failed: %v", err, h.failed)
 	}
 }
+
+func TestDrainNeedsNoSinkForPeersThatSentNothing(t *testing.T) {
+	for network, listen := range map[string]string{"tcp": freeAddress(t), "unix": "unix:" + filepath.Join(t.TempDir(), "s")} {
+		h := stalled(t, `"listen":%q`, listen)
+		s := h.reader.(*reader).stream
+		if err := s.finish(t.Context(), s.run); err != nil {
+			t.Fatal(err)
+		}
+		dial(t, network, strings.TrimPrefix(listen, "unix:")).Close()
+		h.drain()()
+		h.wantCleanEnd(0)
+	}
+}

@@ -36,6 +36,9 @@ func newPeer(r *reader, c net.Conn) *peer { return &peer{reader: r, conn: c} }
 // stream sends what the peer says under whatever run there is.
 func (p *peer) stream(ctx context.Context) error {
 	for {
+		if err := p.awaitByte(); err != nil {
+			return p.ended(err)
+		}
 		if _, err := p.reader.stream.current(ctx); err != nil {
 			return nil
 		}
@@ -50,6 +53,16 @@ func (p *peer) stream(ctx context.Context) error {
 			return p.ended(err)
 		}
 	}
+}
+
+// awaitByte needs neither a run nor credit, so that a drain sees the end of a
+// connection while the sink is away.
+func (p *peer) awaitByte() error {
+	if p.lo < p.hi {
+		return nil
+	}
+	p.makeRoom()
+	return p.read(1, p.idleDeadline())
 }
 
 // ended says what the end of a connection means.
@@ -88,7 +101,7 @@ func (p *peer) gather(ctx context.Context) (records [][]byte, err error) {
 		case len(records) > 0 && (p.hi == len(p.buf) || !time.Now().Before(until)):
 			return records, nil // what was found must not move
 		case len(records) > 0:
-			err = p.read(until)
+			err = p.read(len(p.buf), until)
 		default:
 			err = p.fill(ctx)
 		}
@@ -101,30 +114,37 @@ func (p *peer) gather(ctx context.Context) (records [][]byte, err error) {
 	}
 }
 
-// fill reads more, with credit, and makes room for it.
+// fill reads more, with credit.
 func (p *peer) fill(ctx context.Context) error {
+	p.makeRoom()
+	if _, err := p.events.WaitCredit(ctx); err != nil {
+		return err
+	}
+	return p.read(len(p.buf), p.idleDeadline())
+}
+
+func (p *peer) makeRoom() {
 	p.hi, p.lo = copy(p.buf, p.buf[p.lo:p.hi]), 0
 	if p.hi == len(p.buf) || len(p.buf) < readBytes {
 		p.buf = slices.Grow(p.buf, max(readBytes, len(p.buf)))
 		p.buf = p.buf[:cap(p.buf)]
 	}
-	if _, err := p.events.WaitCredit(ctx); err != nil {
-		return err
-	}
-	var until time.Time
-	if p.set.IdleTimeout > 0 {
-		until = time.Now().Add(p.set.IdleTimeout)
-	}
-	return p.read(until)
 }
 
-// read reads once, until a time; zero: for ever.
-func (p *peer) read(until time.Time) error {
+func (p *peer) idleDeadline() time.Time {
+	if p.set.IdleTimeout <= 0 {
+		return time.Time{}
+	}
+	return time.Now().Add(p.set.IdleTimeout)
+}
+
+// read reads once, up to an index of the buffer and until a time; zero: for ever.
+func (p *peer) read(end int, until time.Time) error {
 	if err := p.conn.SetReadDeadline(until); err != nil {
 		return err
 	}
 	p.reading.Store(true)
-	n, err := p.conn.Read(p.buf[p.hi:])
+	n, err := p.conn.Read(p.buf[p.hi:end])
 	p.reading.Store(false)
 	p.hi += n
 	if n > 0 {

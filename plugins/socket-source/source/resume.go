@@ -75,7 +75,7 @@ func (p *peer) ask(next int64) (answer, error) {
 			p.lo = end + 1
 			return parseAnswer(string(p.buf[:end]))
 		}
-		if err := p.read(deadline); err != nil {
+		if err := p.read(len(p.buf), deadline); err != nil {
 			if p.hi == 0 {
 				err = asProbe(err)
 			}
