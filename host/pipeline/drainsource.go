@@ -17,7 +17,6 @@ var (
 type sourceDrain struct {
 	timer  *time.Timer // ends it; nil unless it is under way
 	heldUp bool        // the sink has cost it some of its time
-	err    error       // for Run to return; unlike a halt, it lets the stop wait for the sink
 }
 
 // requestStop begins a stop without an error. A stop takes no more batches, so a
@@ -66,7 +65,7 @@ func (p *Pipeline) onSourceDrained(err error) {
 	p.drain.timer.Stop()
 	p.drain.timer = nil
 	if err != nil && p.drain.heldUp {
-		p.drain.err = errDrainHeldUp
+		p.shutdown.loss = errDrainHeldUp
 	} else if err != nil {
 		p.log.Warn("the source was not read to its end; any records that it still holds are lost", "error", err)
 	}

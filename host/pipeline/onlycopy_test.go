@@ -131,3 +131,24 @@ func TestAnAlarmCountsFencedRecords(t *testing.T) {
 		}
 	})
 }
+
+func TestAStopFailsIfItGivesRecordsUp(t *testing.T) {
+	for stopAt, want := range map[time.Duration]error{time.Second: errGivenUp, 3 * time.Second: nil} {
+		synctest.Test(t, func(t *testing.T) {
+			sessions := make(chan sdk.Events, 1)
+			cfg := onceConfig(&fakeSink{store: newStore(), script: func(w *fakeWriter, b *sdk.Batch) bool {
+				if b.Spans[0].Next < 30 {
+					return false
+				}
+				pause(t.Context(), 2*time.Second)
+				(<-sessions).Lost([]uint64{b.Spans[0].Run})
+				w.ses.Fail(errors.New("connection reset"))
+				return true
+			}})
+			cfg.Source = countedOpening{cfg.Source, sessions}
+			if err := stopAfter(t, stopAt, cfg); !errors.Is(err, want) {
+				t.Errorf("a stop after %v: %v, want %v", stopAt, err, want)
+			}
+		})
+	}
+}

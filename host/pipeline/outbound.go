@@ -1,7 +1,6 @@
 package pipeline
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -116,7 +115,7 @@ func (o *outbound) dropRuns(runs map[uint64]*stream) {
 		return o.releaseIfDone(it)
 	})
 	if unconfirmed > 0 && o.cfg.deliversOnce() {
-		o.alarm(fmt.Sprintf("records that the sink has not confirmed are given up, and the source cannot send them again: %d may be lost", unconfirmed))
+		o.reportGivenUp(unconfirmed)
 	}
 }
 

@@ -89,7 +89,7 @@ func (p *Pipeline) ingest(ctx context.Context) error {
 	p.loop(ctx)
 
 	p.closeAll(end, stopReading)
-	err := cmp.Or(p.shutdown.err, p.drain.err)
+	err := cmp.Or(p.shutdown.err, p.shutdown.loss)
 	if err == nil && p.cfg.UntilCaughtUp {
 		err = p.catchUpSecondaries(ctx)
 	}

@@ -18,6 +18,7 @@ type shutdown struct {
 	since time.Time
 	begun bool
 	err   error // nil if the stop was requested
+	loss  error // for Run to return; unlike err, it lets the stop wait for the sink
 	// drainBy is when waiting for batches ends. The remaining time is for closing
 	// the plugins' sessions, until timer calls abandon.
 	drainBy time.Time
@@ -26,6 +27,8 @@ type shutdown struct {
 
 // ErrShutdownTimeout means that a graceful stop ran out of time.
 var ErrShutdownTimeout = errors.New("shutdown_timeout passed before everything in flight was durable")
+
+var errGivenUp = errors.New("records that the sink has not confirmed are given up, and the source cannot send them again")
 
 func (e *env) stopping() bool { return e.shutdown.begun }
 
@@ -57,6 +60,14 @@ func (e *env) stop(err error) {
 func (e *env) halt(err error) {
 	e.log.Error("halting", "error", err)
 	e.stop(err)
+}
+
+// reportGivenUp raises an alarm, and fails a stop that is under way: nobody would see the alarm's counter.
+func (e *env) reportGivenUp(records int64) {
+	e.alarm(fmt.Sprintf("%v: %d may be lost", errGivenUp, records))
+	if e.leaving() {
+		e.shutdown.loss = errGivenUp
+	}
 }
 
 // drained reports whether a stop has nothing more to wait for, or no more time.
