@@ -22,7 +22,7 @@ import (
 // Sink implements sdk.Sink, sdk.Replayer, sdk.Inventory, sdk.RefusedLister and sdk.RecoveryStore.
 type Sink struct {
 	dial     func(path string, create bool) (disk.Dir, error)
-	warned   sync.Once // of old files
+	warned   sync.Once // of old or damaged files
 	trouble  trouble.Watch
 	sessions sinkkit.Sessions[*writer]
 
@@ -108,7 +108,9 @@ func (s *Sink) Open(ctx context.Context, ses sdk.Session) (sdk.Writer, error) {
 		if err != nil {
 			return nil, err
 		}
-		if !set.typed() {
+		if set.typed() {
+			s.warned.Do(func() { warnOfDamage(ctx, dir.Tables) })
+		} else {
 			s.warned.Do(func() { warnOfOldFiles(ctx, dir.Log) })
 		}
 		w, err := newWriter(ctx, dir, set, ses, func(err error) error { return s.judge(set, writing, err) })

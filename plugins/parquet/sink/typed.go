@@ -3,6 +3,7 @@ package sink
 import (
 	"cmp"
 	"context"
+	"log/slog"
 
 	"github.com/twg-io/twg/internal/faultpoint"
 	"github.com/twg-io/twg/plugins/parquet/rawfile"
@@ -99,4 +100,14 @@ func (s *Sink) checkTables(ctx context.Context) error {
 		return err
 	}
 	return dir.Tables.NewWriter(set.contracts, set.naming(), rawfile.Options{}).Check()
+}
+
+// checkedFiles keeps a start quick. The newest matter most: their records can still be read again.
+const checkedFiles = 2000
+
+func warnOfDamage(ctx context.Context, l *tablelog.Log) {
+	if errs := l.CheckFooters(ctx, checkedFiles); len(errs) > 0 {
+		slog.Warn("files of the tables cannot be read; writing goes on. Restore them, or give the sink an empty dir while the source or raw still has their records",
+			"files", len(errs), "newest", errs[0])
+	}
 }
