@@ -59,8 +59,11 @@ groups:
           summary: "Pipeline {{ $labels.pipeline }} cannot commit"
           description: Records are durable and their position is not committed. Nothing is lost; after a restart they would be read again.
 
+      # Most alarms come at a start, before the first scrape, where increase sees nothing.
       - alert: TwgAlarm
-        expr: increase(twg_alarms_total[15m]) > 0
+        expr: |
+          increase(twg_alarms_total[15m]) > 0
+            or twg_alarms_total > 0 and on (job, instance) time() - twg_start_time_seconds < 900
         labels:
           severity: page
         annotations:
@@ -73,7 +76,7 @@ groups:
           severity: ticket
         annotations:
           summary: "Plugin {{ $labels.plugin }} ({{ $labels.part }}) of pipeline {{ $labels.pipeline }} is started again and again"
-          description: The log says how each process ended.
+          description: The log says why. A process is also replaced when its session fails, as during an outage of its server.
 
       - alert: TwgBackpressureCritical
         expr: twg_backpressure_state{state="critical"} == 1
@@ -102,6 +105,18 @@ groups:
           summary: "Secondary {{ $labels.sink }} of pipeline {{ $labels.pipeline }} does not keep up"
           description: What it has no room for is rebuilt from raw. If the backlog grows too, it needs more recovery hosts, or a faster target.
 
+      - alert: TwgSecondaryStalls
+        expr: |
+          max by (pipeline, sink) (twg_recovery_live_positions + twg_recovery_backlog_positions) > 0
+            unless on (pipeline, sink) rate(twg_lane_rows_total[10m]) > 0
+            unless on (pipeline, sink) rate(twg_recovery_rebuilt_positions_total[10m]) > 0
+        for: 10m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "Secondary {{ $labels.sink }} of pipeline {{ $labels.pipeline }} lacks records and takes none"
+          description: It is down or does not answer, or no host reads its streams; twg status names them. Keep this rule's for above the sink's max_file_age.
+
       - alert: TwgRecoveryBacklogGrows
         expr: twg_recovery_furthest_behind_positions > 0 and deriv(twg_recovery_furthest_behind_positions[1h]) > 0
         for: 1h
@@ -120,7 +135,9 @@ groups:
           description: "{{ $value }} positions were pruned from raw before the secondary had them."
 
       - alert: TwgRecordsSetAside
-        expr: increase(twg_lane_set_aside_rows_total[1h]) > 0
+        expr: |
+          increase(twg_lane_set_aside_rows_total[1h]) > 0
+            or twg_lane_set_aside_rows_total > 0 and on (job, instance) time() - twg_start_time_seconds < 3600
         labels:
           severity: ticket
         annotations:

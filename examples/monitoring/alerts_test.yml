@@ -26,6 +26,8 @@ tests:
         values: '3x90'
       - series: 'twg_recovery_unrecoverable_positions{instance="a",pipeline="p",sink="s"}'
         values: '0x90'
+      - series: 'twg_start_time_seconds{instance="a"}'
+        values: '0x90'
     alert_rule_test: &none
       - {eval_time: 80m, alertname: TwgDown, exp_alerts: []}
       - {eval_time: 80m, alertname: TwgStuck, exp_alerts: []}
@@ -38,6 +40,7 @@ tests:
       - {eval_time: 80m, alertname: TwgBackpressureCritical, exp_alerts: []}
       - {eval_time: 80m, alertname: TwgSinkIsBottleneck, exp_alerts: []}
       - {eval_time: 80m, alertname: TwgSecondarySheds, exp_alerts: []}
+      - {eval_time: 80m, alertname: TwgSecondaryStalls, exp_alerts: []}
       - {eval_time: 80m, alertname: TwgRecoveryBacklogGrows, exp_alerts: []}
       - {eval_time: 80m, alertname: TwgUnrecoverable, exp_alerts: []}
       - {eval_time: 80m, alertname: TwgRecordsSetAside, exp_alerts: []}
@@ -87,6 +90,39 @@ tests:
         values: '0x90'
     alert_rule_test: *none
 
+  - name: other hosts deliver or rebuild what secondaries lack
+    interval: 1m
+    input_series:
+      - series: 'twg_recovery_live_positions{instance="a",pipeline="p",sink="s"}'
+        values: '500x90'
+      - series: 'twg_recovery_backlog_positions{instance="a",pipeline="p",sink="s"}'
+        values: '0x90'
+      - series: 'twg_lane_rows_total{instance="b",pipeline="p",sink="s"}'
+        values: '0+5x90'
+      - series: 'twg_recovery_live_positions{instance="a",pipeline="p",sink="t"}'
+        values: '500x90'
+      - series: 'twg_recovery_backlog_positions{instance="a",pipeline="p",sink="t"}'
+        values: '0x90'
+      - series: 'twg_recovery_rebuilt_positions_total{instance="b",pipeline="p",sink="t"}'
+        values: '0+5x90'
+    alert_rule_test: *none
+
+  - name: a start finds a loss before the first scrape
+    interval: 1m
+    input_series:
+      - series: 'twg_start_time_seconds{instance="a"}'
+        values: '_x75 4490x15'
+      - series: 'twg_alarms_total{instance="a",pipeline="p"}'
+        values: '_x75 1x15'
+      - series: 'twg_lane_set_aside_rows_total{instance="a",pipeline="p",sink="s"}'
+        values: '_x75 1x15'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 80m
+        exp_samples:
+          - {labels: '{alertname="TwgAlarm"}', value: 1}
+          - {labels: '{alertname="TwgRecordsSetAside"}', value: 1}
+
   - name: everything is wrong
     interval: 1m
     input_series:
@@ -122,6 +158,12 @@ tests:
         values: '0+5x90'
       - series: 'twg_recovery_furthest_behind_positions{instance="a",pipeline="p"}'
         values: '10+10x150'
+      - series: 'twg_recovery_live_positions{instance="a",pipeline="p",sink="s"}'
+        values: '500x90'
+      - series: 'twg_recovery_backlog_positions{instance="a",pipeline="p",sink="s"}'
+        values: '0x90'
+      - series: 'twg_lane_rows_total{instance="a",pipeline="p",sink="s"}'
+        values: '100x90'
       - series: 'twg_recovery_unrecoverable_positions{instance="a",pipeline="p",sink="s"}'
         values: '7x90'
       - series: 'twg_lane_set_aside_rows_total{instance="a",pipeline="p",sink="s"}'
@@ -149,6 +191,7 @@ tests:
           - {labels: '{alertname="TwgBackpressureCritical"}', value: 1}
           - {labels: '{alertname="TwgSinkIsBottleneck"}', value: 1}
           - {labels: '{alertname="TwgSecondarySheds"}', value: 1}
+          - {labels: '{alertname="TwgSecondaryStalls"}', value: 1}
           - {labels: '{alertname="TwgRecoveryBacklogGrows"}', value: 1}
           - {labels: '{alertname="TwgUnrecoverable"}', value: 1}
           - {labels: '{alertname="TwgRecordsSetAside"}', value: 1}
