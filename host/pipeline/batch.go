@@ -42,6 +42,7 @@ func (p *Pipeline) admit(src *source, it *item) bool {
 // gives up on the others. A stopping pipeline accepts none.
 func (p *Pipeline) liveSpans(it *item) ([]sdk.Span, error) {
 	var live []sdk.Span
+	now := time.Now()
 	for i := range it.batch.Spans {
 		s := &it.batch.Spans[i]
 		st := p.assigned.ofRun(s.Run)
@@ -54,6 +55,7 @@ func (p *Pipeline) liveSpans(it *item) ([]sdk.Span, error) {
 		}
 		s.Stream, s.Epoch = st.key, st.epoch // an equal name, so that the batch's copy can be freed
 		p.health.budget.sampleExpansion(st.load, it.batch, s)
+		st.ends.add(now, s.Next)
 		live = append(live, *s)
 	}
 	return live, nil

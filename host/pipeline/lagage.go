@@ -2,7 +2,7 @@ package pipeline
 
 import "time"
 
-// endHistory is an evenly thinned record of the ends reported for a stream.
+// endHistory is an evenly thinned record of the ends that were reported or read.
 type endHistory struct {
 	seen []endAt       // at least step apart
 	step time.Duration // grows with the time that seen spans
@@ -55,12 +55,12 @@ func (e *endHistory) passed(position int64) time.Time {
 
 // lagAge estimates the age of the oldest uncommitted record from the reported ends
 // and the records' timestamps. It is negative if the end is unknown.
-func (st *stream) lagAge(now time.Time, lagFrom, waitingMS int64) time.Duration {
-	if st.end < 0 {
+func (st *stream) lagAge(now time.Time, lagFrom, end, waitingMS int64) time.Duration {
+	if end < 0 {
 		return -1
 	}
 	since := st.ends.passed(lagFrom)
-	if st.end <= lagFrom || since.IsZero() {
+	if end <= lagFrom || since.IsZero() {
 		return 0
 	}
 	age := now.Sub(since)

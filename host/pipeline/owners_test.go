@@ -123,7 +123,7 @@ func TestLagAge(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			st := stream{end: c.end}
 			st.ends.add(now.Add(-4*time.Second), max(c.end, 0))
-			if got := st.lagAge(now, c.committed, c.waitingMS); got != c.want && (got >= 0 || c.want >= 0) {
+			if got := st.lagAge(now, c.committed, c.end, c.waitingMS); got != c.want && (got >= 0 || c.want >= 0) {
 				t.Errorf("%s, want %s", got, c.want)
 			}
 		})

@@ -40,8 +40,8 @@ func (a *assignments) beginRun(st *stream, name sdk.Stream, position int64, epoc
 	if err != nil {
 		return c, err
 	}
-	if offsetstore.Succeeds(name, st.key) { // the committed position belongs to its predecessor
-		st.hasBase = false
+	if offsetstore.Succeeds(name, st.key) { // the committed position and the ends belong to its predecessor
+		st.hasBase, st.ends = false, endHistory{}
 	}
 	a.rekey(st, name)
 	a.byRun[st.run] = st

@@ -57,10 +57,10 @@ func (a *assignments) statusOf(st *stream, now time.Time, oldestMS int64) Stream
 	if g, ok := a.gate.Run(st.run); ok {
 		s.Committed, s.Frontier, s.Tail = g.Committed, g.Frontier, g.Tail
 	}
-	s.LagAge, s.Holes = st.lagAge(now, s.lagFrom(), oldestMS), st.holes()
 	if s.End >= 0 { // the source reports the end only now and then
 		s.End = max(s.End, s.Tail, s.Committed)
 	}
+	s.LagAge, s.Holes = st.lagAge(now, s.lagFrom(), s.End, oldestMS), st.holes()
 	return s
 }
 

@@ -53,13 +53,14 @@ type host struct {
 	// tune changes the source before it is opened.
 	tune func(*Source)
 	// names are those of the streams that were cut.
-	names  map[sdk.Stream]sdk.Stream
-	ends   map[sdk.Stream]int64
-	ended  map[sdk.Stream]bool
-	gaps   []sdk.Gap
-	topics []sdk.Topic
-	failed error
-	log    bytes.Buffer
+	names   map[sdk.Stream]sdk.Stream
+	ends    map[sdk.Stream]int64
+	lastEnd int64
+	ended   map[sdk.Stream]bool
+	gaps    []sdk.Gap
+	topics  []sdk.Topic
+	failed  error
+	log     bytes.Buffer
 }
 
 type hostRun struct {
@@ -412,6 +413,7 @@ func (h *host) Lag(ls []sdk.Lag) {
 	defer h.mu.Unlock()
 	defer h.notify()
 	for _, l := range ls {
+		h.lastEnd = l.End
 		if _, told := h.ends[l.Stream]; !told {
 			h.ends[l.Stream] = l.End
 		}

@@ -99,10 +99,6 @@ func (p *pass) end(ctx context.Context, tn *turn) error {
 	return nil
 }
 
-func (r *reader) lag(tn *turn, end int64) {
-	r.events.Lag([]sdk.Lag{{Stream: tn.name, Run: tn.run, End: end, AtMS: time.Now().UnixMilli()}})
-}
-
 // settleTime bounds how long a halt is put off.
 const settleTime = 30 * time.Second
 

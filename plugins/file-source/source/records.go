@@ -120,7 +120,7 @@ func (p *pass) tellEnd(in *content.Reader, tn *turn, size int64) (err error) {
 		return notReadable(tn.path, tn.from, err)
 	}
 	if end > tn.from {
-		p.lag(tn, end)
+		p.lagInPlace(tn, end)
 	}
 	return nil
 }

@@ -28,6 +28,7 @@ func (s *scanner) see(name string, now seen) error {
 		return s.identify(name, p)
 	case !same:
 		s.repin(p)
+		s.tellSize(p.file, now.size) // before the turn that corrects it
 		s.table.changedAt(p.file, s.root.join(name), now)
 	}
 	return nil

@@ -185,7 +185,7 @@ func (p *pass) finish(ctx context.Context, tn *turn) error {
 	if err := p.out.flush(ctx); err != nil {
 		return err
 	}
-	p.lag(tn, p.out.next())
+	p.lagInPlace(tn, p.out.next())
 	if !p.set.Follow {
 		p.events.Ended([]uint64{tn.run})
 	}

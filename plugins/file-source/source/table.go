@@ -76,6 +76,8 @@ type file struct {
 
 	state state
 	run   uint64 // of state started
+	// measuredRun is the last run whose end was told, if positions are the file's bytes.
+	measuredRun uint64
 	// next is how far the run was delivered; durable how far the host says
 	// that everything is.
 	next, durable int64
