@@ -32,9 +32,14 @@ func laneLine(s pipeline.SecondaryStatus) string {
 	if n := s.Backlog.Rebuilt; n > 0 { // of files, these are bytes
 		parts = append(parts, groupedCount(n, "position")+" rebuilt")
 	}
-	say(s.Backlog.Positions, "to rebuild")
-	if s.Live.Name == "" { // a host that only recovers: others deliver that, or nobody
-		say(s.Backlog.Live, "above the live floor, left to hosts that ingest")
+	recoversOnly := s.Live.Name == ""
+	if s.Backlog.Known() {
+		say(s.Backlog.Positions, "to rebuild")
+		if recoversOnly { // others deliver that, or nobody
+			say(s.Backlog.Live, "above the live floor, left to hosts that ingest")
+		}
+	} else if recoversOnly || s.Backlog.Positions > 0 {
+		parts = append(parts, "backlog not known")
 	}
 	say(s.Backlog.Unrecoverable, "LOST")
 	if len(parts) == 0 {
@@ -50,6 +55,11 @@ func orphanLine(s pipeline.SecondaryStatus, command string) string {
 		s.Name, groupedCount(s.Backlog.Live, "position"), command)
 }
 
+// unansweredLine explains why recovery hosts will not complete a secondary after this stop.
+func unansweredLine(s pipeline.SecondaryStatus, command string) string {
+	return fmt.Sprintf("%s is rebuilt from its unanswered rows on once a host reads their streams again; if none will, run: %s", s.Name, command)
+}
+
 // laneSummary is what run --json says about a secondary.
 type laneSummary struct {
 	Name string `json:"name"`
@@ -63,16 +73,18 @@ type laneSummary struct {
 	// Rejected are rows that the sink refused for good, live or rebuilt.
 	Rejected int64 `json:"rejected"`
 	// Rebuilt, Missing, Live and Lost are positions, as recovery saw them last.
-	Rebuilt int64    `json:"rebuilt"`
-	Missing int64    `json:"missing"`
-	Live    int64    `json:"live"`
-	Lost    int64    `json:"lost"`
+	Rebuilt int64 `json:"rebuilt"`
+	Missing int64 `json:"missing"`
+	Live    int64 `json:"live"`
+	Lost    int64 `json:"lost"`
+	// Counted is false if Missing, Live and Lost are not known.
+	Counted bool     `json:"counted"`
 	Targets []string `json:"targets"`
 }
 
 func newLaneSummary(s pipeline.SecondaryStatus, targets []string) laneSummary {
 	return laneSummary{
 		Name: s.Name, Delivered: s.Live.Delivered, Shed: s.Live.ShedRows, GivenUp: s.Live.GivenUp, Unanswered: s.Live.Unanswered, Rejected: s.Live.SetAside + s.Backlog.SetAside,
-		Rebuilt: s.Backlog.Rebuilt, Missing: s.Backlog.Positions, Live: s.Backlog.Live, Lost: s.Backlog.Unrecoverable, Targets: targets,
+		Rebuilt: s.Backlog.Rebuilt, Missing: s.Backlog.Positions, Live: s.Backlog.Live, Lost: s.Backlog.Unrecoverable, Counted: s.Backlog.Known(), Targets: targets,
 	}
 }

@@ -34,8 +34,8 @@ func TestProgressLine(t *testing.T) {
 func TestProgressOfSecondaries(t *testing.T) {
 	s := pipeline.Status{Secondaries: []pipeline.SecondaryStatus{
 		{Name: "lake", Live: lane.Status{Name: "lake", Open: true, Delivered: 1200, ShedRows: 30, GivenUp: 2, SetAside: 1},
-			Backlog: recovery.Backlog{Positions: 20, Rebuilt: 1000, SetAside: 1, Unrecoverable: 4}},
-		{Name: "copy", Live: lane.Status{Name: "copy"}},
+			Backlog: recovery.Backlog{Positions: 20, Rebuilt: 1000, SetAside: 1, Unrecoverable: 4, At: noon}},
+		{Name: "copy", Live: lane.Status{Name: "copy"}, Backlog: recovery.Backlog{At: noon}},
 	}}
 	got := progressLine("p", s, &mark{}, time.Unix(1000, 0), true)
 	if want := "; lake: 1,200 live, 30 shed, 2 given up, 2 set aside, 1,000 positions rebuilt, 20 to rebuild, 4 LOST; copy: no session, 0 live"; !strings.HasSuffix(got, want) {
@@ -70,5 +70,19 @@ func TestScreen(t *testing.T) {
 	want := eraseLine + "10 records" + eraseLine + "a log line\n10 records" + eraseLine + "20 records\nthe end\n"
 	if out.String() != want {
 		t.Errorf("got  %q\nwant %q", out.String(), want)
+	}
+}
+
+func TestASummaryTellsWhatItDoesNotKnow(t *testing.T) {
+	for want, s := range map[string]pipeline.SecondaryStatus{
+		": backlog not known":        {},
+		"0 live, backlog not known":  {Live: lane.Status{Name: "a"}, Backlog: recovery.Backlog{Positions: 20}},
+		"if none will, run: COMMAND": {Live: lane.Status{Name: "a", Unanswered: 5}},
+	} {
+		var p pipelineSummary
+		p.addLane(s, false, "COMMAND")
+		if got := strings.Join(p.lines, "\n"); !strings.HasSuffix(got, want) || newLaneSummary(s, nil).Counted {
+			t.Errorf("%s, want ...%s, and no count", got, want)
+		}
 	}
 }

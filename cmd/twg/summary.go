@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/twg-io/twg/host/admin/view"
+	"github.com/twg-io/twg/host/pipeline"
 )
 
 // summary is what run --json prints as its last line: programs read it.
@@ -49,12 +50,12 @@ func (r *run) summary() summary {
 		one := pipelineSummary{Name: p.Name, Records: status.Records, Bytes: status.Bytes, Alarms: status.Alarms, Targets: r.targets(p.gate()), recoverOnly: p.source == nil, typed: p.gate().typed()}
 		for _, lane := range status.Secondaries {
 			one.Secondaries = append(one.Secondaries, newLaneSummary(lane, r.targetsOf(p, lane.Name)))
-			one.lines = append(one.lines, "secondary sink "+laneLine(lane))
-			if r.UntilCaughtUp && p.source != nil && lane.Backlog.Live > 0 {
-				one.lines = append(one.lines, orphanLine(lane, p.command("recover", "--sink", lane.Name, "--orphans")))
-			}
+			one.addLane(lane, r.UntilCaughtUp, p.command("recover", "--sink", lane.Name, "--orphans"))
 		}
 		one.addTables(p)
+		if one.Alarms > 0 {
+			one.lines = append(one.lines, "see the log for "+groupedCount(int64(one.Alarms), "alarm"))
+		}
 		if p.err != nil {
 			one.Error = r.secrets.Hide(p.err.Error())
 		}
@@ -64,6 +65,16 @@ func (r *run) summary() summary {
 		s.Seconds = s.AllDurableAt.Sub(*s.FirstRecordAt).Seconds()
 	}
 	return s
+}
+
+func (s *pipelineSummary) addLane(lane pipeline.SecondaryStatus, untilCaughtUp bool, adopt string) {
+	s.lines = append(s.lines, "secondary sink "+laneLine(lane))
+	switch {
+	case untilCaughtUp && !s.recoverOnly && lane.Backlog.Live > 0:
+		s.lines = append(s.lines, orphanLine(lane, adopt))
+	case lane.Live.Unanswered > 0:
+		s.lines = append(s.lines, unansweredLine(lane, adopt))
+	}
 }
 
 func (s *pipelineSummary) addTables(p *pipelineRun) {

@@ -37,10 +37,20 @@ func (r *pipelineRun) waits(s *pipeline.Status, secrets *config.Secrets, now tim
 	}
 	all = worthShowing(all, secrets, now)
 	for i, w := range all {
-		all[i].Blocks = w.Part == "sink "+r.gate().Name && s.Observed.Batches > 0 &&
-			min(now.Sub(w.Since), now.Sub(s.LastDurable)) >= waitBlocksAfter
+		all[i].Blocks = r.holdsUp(w.Part, s) && min(now.Sub(w.Since), now.Sub(s.LastDurable)) >= waitBlocksAfter
 	}
 	return append(all, worthShowing(r.hostWaits(s, all), secrets, now)...)
+}
+
+// holdsUp reports whether the host's work is waiting for a part.
+func (r *pipelineRun) holdsUp(part string, s *pipeline.Status) bool {
+	gates := part == "sink "+r.gate().Name
+	if r.Role != config.RoleRecovery {
+		return gates && s.Observed.Batches > 0
+	}
+	return slices.ContainsFunc(s.Secondaries, func(l pipeline.SecondaryStatus) bool {
+		return l.Backlog.Positions > 0 && (gates || part == "recovery "+l.Name)
+	})
 }
 
 // hostWaits leaves out what plugins have explained better.

@@ -38,7 +38,7 @@ func TestWaitsOfPluginsAndHostAreJoined(t *testing.T) {
 		"of the source":      {"source", time.Minute, time.Hour, "source " + locked + "; " + vague, false},
 	} {
 		plugin := waitingPlugin{sdk.Wait{Reason: "locked\n  by\x1b psql", Until: noon.Add(20 * time.Second)}, noon.Add(-c.age)}
-		r := pipelineRun{checkedPipeline: &checkedPipeline{sinks: []checkedSink{{Sink: &config.Sink{Name: "db"}}}}, processes: []pluginProcess{{c.part, plugin}}}
+		r := runWith(config.RoleBoth, pluginProcess{c.part, plugin})
 		waits := r.waits(&pipeline.Status{LastDurable: noon.Add(-c.durable), Observed: pipeline.Observed{Batches: 1},
 			Waits: []pipeline.Wait{{Part: pipeline.PartSink, Reason: "not confirmed", Since: noon.Add(-time.Hour), Until: noon, Vague: true}},
 		}, &config.Secrets{}, noon)
@@ -47,6 +47,32 @@ func TestWaitsOfPluginsAndHostAreJoined(t *testing.T) {
 		}
 		if got := withWaits("p", "p: 0 records", waits, noon, true); got != "p: "+c.want+"; 0 records" {
 			t.Errorf("%s, on a terminal: %s", name, got)
+		}
+	}
+}
+
+func runWith(role config.Role, p pluginProcess) *pipelineRun {
+	checked := &checkedPipeline{Pipeline: &config.Pipeline{Role: role}, sinks: []checkedSink{{Sink: &config.Sink{Name: "db"}}}}
+	return &pipelineRun{checkedPipeline: checked, processes: []pluginProcess{p}}
+}
+
+func TestAWaitBlocksAHostThatOnlyRebuilds(t *testing.T) {
+	for _, c := range []struct {
+		role    config.Role
+		part    string
+		missing int64
+		blocks  bool
+	}{
+		{config.RoleRecovery, "recovery copy", 1, true},
+		{config.RoleRecovery, "sink db", 1, true},
+		{config.RoleRecovery, "recovery copy", 0, false},
+		{config.RoleBoth, "recovery copy", 1, false},
+	} {
+		r := runWith(c.role, pluginProcess{c.part, waitingPlugin{sdk.Wait{Reason: "locked"}, noon.Add(-time.Minute)}})
+		s := pipeline.Status{Secondaries: []pipeline.SecondaryStatus{{Name: "copy"}}}
+		s.Secondaries[0].Backlog.Positions = c.missing
+		if r.waits(&s, &config.Secrets{}, noon)[0].Blocks != c.blocks {
+			t.Errorf("want %+v", c)
 		}
 	}
 }

@@ -117,11 +117,11 @@ const recountTimeout = time.Second
 
 // recount brings the backlogs up to date for the final status.
 func (sec *secondaries) recount(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, recountTimeout)
+	ctx, cancel := context.WithTimeout(grace.Detach(ctx), recountTimeout)
 	defer cancel()
 	for _, w := range sec.workers {
 		if err := w.Recount(ctx); err != nil {
-			sec.log.Info("what a secondary lacks could not be counted a last time; twg status tells", "sink", w.lane, "error", err)
+			sec.log.Debug("the backlog was not counted a last time", "sink", w.lane, "error", err)
 		}
 	}
 }

@@ -24,11 +24,14 @@ type Backlog struct {
 	// permanently rejected.
 	Rebuilt  int64
 	SetAside int64
-	// At is when the backlog was computed, or zero if it never was. Err is the last
-	// planning or delivery error.
+	// At is when the backlog was computed, or zero if it never was or is out of date. Err is
+	// the last planning or delivery error.
 	At  time.Time
 	Err error
 }
+
+// Known reports whether the counts of what is missing can be relied on.
+func (b Backlog) Known() bool { return !b.At.IsZero() }
 
 // Lag is how far a sink is behind raw, in positions.
 func (b Backlog) Lag() int64 { return b.Positions + b.Live }

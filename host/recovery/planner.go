@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"time"
 
 	"github.com/twg-io/twg/internal/faultpoint"
 	"github.com/twg-io/twg/sdk"
@@ -21,7 +20,7 @@ const (
 
 // plan puts windows for what is missing into the store.
 func (r *Worker) plan(ctx context.Context, streams []sdk.Stream, o Options) error {
-	began := time.Now()
+	began := r.beginCount()
 	known, err := Read(ctx, r.cfg.Store, r.cfg.Lane, streams)
 	if err != nil {
 		return err

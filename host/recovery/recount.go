@@ -1,7 +1,9 @@
 package recovery
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"sync"
 	"time"
 
@@ -13,11 +15,43 @@ import (
 // times as long as the last count took, up to a minute.
 const restPerCount = 20
 
-// Recount reads the backlog from the store. It is safe to call from any goroutine.
-func (r *Worker) Recount(ctx context.Context) error { return r.recount(ctx, nil) }
+// staleAfter is how long counts may fail or hang before the backlog is unknown.
+const staleAfter = 30 * time.Second
+
+var errUncounted = errors.New("raw's store does not say what is missing")
+
+// Backlog returns the most recently computed backlog.
+func (r *Worker) Backlog() Backlog {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	b := r.backlog
+	if !r.askedAt.IsZero() && time.Since(r.askedAt) >= staleAfter {
+		b.At, b.Err = time.Time{}, cmp.Or(b.Err, errUncounted)
+	}
+	return b
+}
+
+// Recount reads the backlog, which is unknown if that fails. It is safe to call from any goroutine.
+func (r *Worker) Recount(ctx context.Context) error {
+	err := r.recount(ctx, nil)
+	if err != nil {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.backlog.At = time.Time{}
+	}
+	return err
+}
+
+func (r *Worker) beginCount() time.Time {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	now := time.Now()
+	r.askedAt = cmp.Or(r.askedAt, now)
+	return now
+}
 
 func (r *Worker) recount(ctx context.Context, streams []sdk.Stream) error {
-	began := time.Now()
+	began := r.beginCount()
 	known, err := Read(ctx, r.cfg.Store, r.cfg.Lane, streams)
 	if err == nil {
 		r.setBacklog(Add(known), began)
@@ -46,6 +80,6 @@ func (r *Worker) setBacklog(b Backlog, at time.Time) {
 	defer r.mu.Unlock()
 	if old := r.backlog; !at.Before(old.At) {
 		b.Rebuilt, b.SetAside, b.Err, b.At = old.Rebuilt, old.SetAside, old.Err, at
-		r.backlog = b
+		r.backlog, r.askedAt = b, time.Time{}
 	}
 }

@@ -32,6 +32,9 @@ func (r *Worker) round(ctx context.Context) sinksession.Round {
 	if err != nil || worked > 0 || r.backlog.Positions == 0 { // otherwise the failed window is just waiting for its lease
 		r.backlog.Err = err
 	}
+	if err == nil {
+		r.askedAt = time.Time{} // the round's end may have cut a count short
+	}
 	r.mu.Unlock()
 	if err != nil || worked > 0 {
 		return sinksession.Round{OK: err == nil, Err: err, Progress: worked > 0}

@@ -40,6 +40,7 @@ type Worker struct {
 
 	mu      sync.Mutex
 	backlog Backlog
+	askedAt time.Time // when the first count began that none has answered since
 	wait    Wait
 	lost    map[sdk.Stream]*coverage.Set
 }
@@ -57,13 +58,6 @@ func New(cfg Config) *Worker {
 	}
 	r.searcher = newSearcher(r)
 	return r
-}
-
-// Backlog returns the most recently computed backlog.
-func (r *Worker) Backlog() Backlog {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.backlog
 }
 
 func (r *Worker) stopping() bool {

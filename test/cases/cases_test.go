@@ -152,7 +152,7 @@ func TestRetentionPastTheCommittedPosition(t *testing.T) {
 		t.Errorf("committed %d after a halt at 10", at)
 	}
 	said = mustCatchUp(t, w.file(`on_gap = "continue"`))
-	if !strings.Contains(said, "ALARM: positions [10,15)") {
+	if !strings.Contains(said, "ALARM: positions [10,15)") || !strings.Contains(said, "see the log for 1 alarm") {
 		t.Errorf("no alarm:\n%s", said)
 	}
 	if at := w.committed(); at != 20 {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -115,7 +116,7 @@ func line(p *view.Pipeline, l *Look, h *history) string {
 func state(pipeline string, v *health.Verdict) string {
 	var codes []string
 	for _, r := range v.Reasons {
-		if r.Pipeline == pipeline {
+		if r.Pipeline == pipeline && !slices.Contains(codes, string(r.Code)) {
 			codes = append(codes, string(r.Code))
 		}
 	}
@@ -160,13 +161,20 @@ func laneParts(l *view.Lane) []string {
 	say(l.SetAside, "set aside")
 	say(l.GivenUp, "given up")
 	say(l.Rebuilt, "rebuilt")
-	if l.BacklogPositions > 0 {
-		parts = append(parts, fmt.Sprintf("%s to rebuild in %s windows, %s unclaimed", count(l.BacklogPositions), count(l.BacklogWindows), count(l.Unclaimed)))
+	switch {
+	case l.Known():
+		if l.BacklogPositions > 0 {
+			parts = append(parts, fmt.Sprintf("%s to rebuild in %s windows, %s unclaimed", count(l.BacklogPositions), count(l.BacklogWindows), count(l.Unclaimed)))
+		}
+		if !l.Open { // otherwise they are on their way
+			say(l.LivePositions, "above the live floor")
+		}
+	case l.Recovers:
+		parts = append(parts, "backlog not known yet")
+	case !l.Live:
+		parts = append(parts, "left to hosts that recover")
 	}
 	say(l.Unrecoverable, "LOST")
-	if l.Recovers && !l.Known() {
-		parts = append(parts, "backlog not known yet")
-	}
 	if parts == nil {
 		return []string{"nothing to rebuild"}
 	}

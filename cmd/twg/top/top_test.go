@@ -390,3 +390,15 @@ func TestFoldsReasons(t *testing.T) {
 		t.Errorf("the end is cut off:\n%s", got)
 	}
 }
+
+func TestALaneIsNotCalledCompleteUnlessItIs(t *testing.T) {
+	for want, l := range map[string]view.Lane{
+		"left to hosts that recover": {},
+		"backlog not known yet":      {Recovers: true, BacklogPositions: 3},
+		"7 above the live floor":     {Recovers: true, Looked: time.Now(), LivePositions: 7},
+	} {
+		if got := strings.Join(laneParts(&l), ", "); got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}

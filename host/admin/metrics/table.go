@@ -146,7 +146,7 @@ var laneRows = labelled([]string{"pipeline", "sink"}, []of[*view.Lane]{
 	known("twg_recovery_backlog_windows", gauge, "Windows that are planned and not complete; absent until recovery has run on this host.", func(l *view.Lane) (float64, bool) { return float64(l.BacklogWindows), l.Known() }),
 	known("twg_recovery_unclaimed_windows", gauge, "Windows that no host is working on; absent until recovery has run on this host.", func(l *view.Lane) (float64, bool) { return float64(l.Unclaimed), l.Known() }),
 	known("twg_recovery_live_positions", gauge, "Positions that the secondary lacks above its live floor: in flight, or in streams that no host owns; absent until recovery has run on this host.", func(l *view.Lane) (float64, bool) { return float64(l.LivePositions), l.Known() }),
-	known("twg_recovery_backlog_positions", gauge, "Positions that the secondary lacks; absent until recovery has run on this host.", func(l *view.Lane) (float64, bool) { return float64(l.BacklogPositions), l.Known() }),
+	known("twg_recovery_backlog_positions", gauge, "Positions that the secondary lacks below its live floor, which can be rebuilt; absent until recovery has run on this host.", func(l *view.Lane) (float64, bool) { return float64(l.BacklogPositions), l.Known() }),
 	row("twg_recovery_rebuilt_positions_total", counter, "Positions that this host has rebuilt.", func(l *view.Lane) float64 { return float64(l.Rebuilt) }),
 	known("twg_recovery_unrecoverable_positions", gauge, "Positions that the secondary lacks and raw no longer has; absent until recovery has run on this host.", func(l *view.Lane) (float64, bool) { return float64(l.Unrecoverable), l.Known() }),
 })
@@ -165,7 +165,7 @@ var (
 	backpressure = newMetric("twg_backpressure_state", gauge, "1 for the current backpressure state, 0 for the others.", "pipeline", "state")
 	stuckLevel   = newMetric("twg_stuck_level", gauge, "1 for the stuck detector's current level, 0 for the others.", "pipeline", "level")
 	hangLevel    = newMetric("twg_hang_level", gauge, "1 for the watchdog's current level, 0 for the others.", "pipeline", "level")
-	furthest     = newMetric("twg_recovery_furthest_behind_positions", gauge, "Positions missing from the secondary that is furthest behind; absent until recovery has run on this host.", "pipeline")
+	furthest     = newMetric("twg_recovery_furthest_behind_positions", gauge, "The greatest number of positions to rebuild for one secondary; absent until recovery has run on this host.", "pipeline")
 	sinkLatency  = newMetric("twg_sink_latency_seconds", histogram, "Time from queueing a batch for the gating sink to its last receipt.", "pipeline", "sink")
 	batchBytes   = newMetric("twg_sink_batch_bytes", histogram, "Frame bytes of the batches that were sent to the gating sink.", "pipeline", "sink")
 	batchRecords = newMetric("twg_sink_batch_records", histogram, "Records of the batches that were sent to the gating sink.", "pipeline", "sink")

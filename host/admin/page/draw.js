@@ -69,7 +69,7 @@ const lanes = p => table("Lanes", p.lanes, {
 function laneState(l) {
   if (l.failed || l.recovery_failed) return el("span.bad", "failing");
   if (l.unrecoverable) return el("span.bad", `${count(l.unrecoverable)} lost`);
-  if (l.backlog_positions) return el("span.warn", "behind");
+  if (l.backlog_positions || !l.open && l.live_positions) return el("span.warn", "behind");
   return l.open ? el("span.good", "live") : "idle";
 }
 
