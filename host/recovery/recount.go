@@ -42,6 +42,12 @@ func (r *Worker) Recount(ctx context.Context) error {
 	return err
 }
 
+func (r *Worker) counted() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.backlog.Known()
+}
+
 func (r *Worker) beginCount() time.Time {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -67,7 +73,9 @@ func (r *Worker) keepCounting(ctx context.Context, streams []sdk.Stream) (stop f
 	wg.Go(func() {
 		for rest := recordEvery; sinksession.PauseOrStop(ctx, r.cfg.Stop, rest); {
 			began := time.Now()
-			_ = r.recount(ctx, streams) // the rebuild reports a store that fails
+			if r.counted() { // the first count must follow the check of the sink
+				_ = r.recount(ctx, streams) // Backlog tells of a store that keeps failing
+			}
 			rest = min(max(recordEvery, restPerCount*time.Since(began)), time.Minute)
 		}
 	})

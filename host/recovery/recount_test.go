@@ -47,3 +47,18 @@ func TestTheBacklogIsUnknownWhileTheStoreIsAway(t *testing.T) {
 		})
 	}
 }
+
+func TestTheBacklogIsUnknownUntilTheSinkWasChecked(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w, _ := newWorker(t, newTable(1, 10), func(*sdk.Span) sdk.OutcomeKind { return sdk.Durable })
+		w.cfg.Check = func(ctx context.Context) error {
+			if sinksession.Pause(ctx, time.Minute); w.Backlog().Known() {
+				t.Error("it is known already")
+			}
+			return nil
+		}
+		if _, err := w.All(t.Context()); err != nil || !w.Backlog().Known() {
+			t.Errorf("%+v: %v", w.Backlog(), err)
+		}
+	})
+}
