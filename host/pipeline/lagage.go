@@ -37,6 +37,14 @@ func (e *endHistory) add(at time.Time, end int64) {
 	e.seen = append(e.seen, e.last)
 }
 
+// lower takes back what was seen above end, such as a file's unfinished line.
+func (e *endHistory) lower(end int64) {
+	e.last.end = min(e.last.end, end)
+	for i := range e.seen {
+		e.seen[i].end = min(e.seen[i].end, end)
+	}
+}
+
 // passed returns when the end was first seen above position, or zero if it never was.
 func (e *endHistory) passed(position int64) time.Time {
 	for len(e.seen) > 0 && e.seen[0].end <= position {

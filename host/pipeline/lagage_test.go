@@ -62,3 +62,16 @@ func TestAStreamThatBeginsAnewForgetsItsEnds(t *testing.T) {
 		}
 	})
 }
+
+func TestAnEndThatIsTakenBackDoesNotAge(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var st stream
+		st.noteEnd(14) // with half a line
+		st.noteEnd(10)
+		pause(t.Context(), time.Hour)
+		st.noteEnd(19)
+		if old, fresh := st.lagAge(time.Now(), 0, 19, 0), st.lagAge(time.Now(), 10, 19, 0); old != time.Hour || fresh != 0 {
+			t.Errorf("the first line is %v old, and the second %v", old, fresh)
+		}
+	})
+}

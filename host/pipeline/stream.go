@@ -51,6 +51,9 @@ func (st *stream) noteEnd(end int64) {
 	if st.gap != nil && st.gap.Cause == sdk.GapBegunAnew {
 		return // it is about the old content, and must not become the new one's target
 	}
+	if end < st.end {
+		st.ends.lower(end)
+	}
 	st.end = end
 	st.ends.add(time.Now(), end)
 	if st.target < 0 {

@@ -14,13 +14,19 @@ import (
 func (r *reader) lag(tn *turn, end int64) { r.report(tn.name, tn.run, end) }
 
 // lagInPlace is lag for a file that may go on growing.
-func (p *pass) lagInPlace(tn *turn, end int64) {
-	p.lag(tn, end)
-	if p.in.Compressed() {
+func (r *reader) lagInPlace(tn *turn, end int64) {
+	if !tn.plain {
+		r.lag(tn, end)
 		return
 	}
-	if f := p.table.measured(tn); f.dirty && f.seen.size > end {
-		p.tellSize(tn.file, f.seen.size)
+	f := r.table.snapshot(tn.file)
+	grown := f.dirty && f.seen.size > end
+	if !grown || f.measuredRun != tn.run {
+		r.lag(tn, end)
+		r.table.measured(tn)
+	}
+	if grown {
+		r.tellSize(tn.file, f.seen.size)
 	}
 }
 
@@ -36,9 +42,8 @@ func (r *reader) report(name sdk.Stream, run uint64, end int64) {
 }
 
 // measured notes that the host has an exact end of the turn's run.
-func (t *table) measured(tn *turn) file {
+func (t *table) measured(tn *turn) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	tn.file.measuredRun = tn.run
-	return *tn.file
 }

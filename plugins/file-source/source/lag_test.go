@@ -24,3 +24,12 @@ func TestTheLagGrowsWhileNothingIsRead(t *testing.T) {
 		h.until("the end of the last whole line", func() bool { return h.lastEnd == 8 })
 	}
 }
+
+func TestAReadersFirstFileMayBeSkippedUnread(t *testing.T) {
+	dir := t.TempDir()
+	put(t, dir, "a.log", "U\x00T\x00F\x00-\x001\x006\x00\n\x00")
+	put(t, dir, "b.log", "good\n")
+	h := newHost(t).open(dir, `,"follow":true,"readers":1,"on_bad_file":"skip"`)
+	h.await("b.log", "good")
+	h.until("both ends", func() bool { return len(h.ends) == 2 && h.caughtUp() })
+}

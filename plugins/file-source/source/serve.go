@@ -105,7 +105,7 @@ func (p *pass) read(ctx context.Context, tn *turn) (more bool, err error) {
 	} else if err != nil {
 		return false, notReadable(tn.path, tn.from, err)
 	}
-	p.out.in = in
+	p.out.in, tn.plain = in, !in.Compressed()
 	more, err = p.recordsOf(ctx, in, tn)
 	if err != nil && ctx.Err() == nil && in.Rewritten() {
 		return false, errReplaced

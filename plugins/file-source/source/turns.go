@@ -21,6 +21,8 @@ type turn struct {
 	first bool
 	// overtakes: it is the file's first although its elders are not done.
 	overtakes bool
+	// plain: the file was opened, and is not compressed.
+	plain bool
 
 	// These are the file's, as the turn found them.
 	name                   sdk.Stream
