@@ -151,9 +151,12 @@ func TestRetentionPastTheCommittedPosition(t *testing.T) {
 	if at := w.committed(); at != 10 {
 		t.Errorf("committed %d after a halt at 10", at)
 	}
-	said = mustCatchUp(t, w.file(`on_gap = "continue"`))
-	if !strings.Contains(said, "ALARM: positions [10,15)") || !strings.Contains(said, "see the log for 1 alarm") {
+	said, summary := mustSummarize(t, w.file(`on_gap = "continue"`))
+	if !strings.Contains(said, "ALARM: positions [10,15)") {
 		t.Errorf("no alarm:\n%s", said)
+	}
+	if !strings.Contains(summary, "see the log for 1 alarm\n") {
+		t.Errorf("the summary does not point to the alarm:\n%s", summary)
 	}
 	if at := w.committed(); at != 20 {
 		t.Errorf("committed %d, want 20", at)

@@ -1,6 +1,9 @@
 package cases
 
 import (
+	"os/exec"
+	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/twg-io/twg/test/rig"
@@ -27,4 +30,15 @@ func mustCatchUp(t *testing.T, file string) string {
 		t.Fatalf("exit code %d\n%s", code, said)
 	}
 	return said
+}
+
+// mustSummarize also returns the summary, which goes to standard output.
+func mustSummarize(t *testing.T, file string) (said, summary string) {
+	t.Helper()
+	var out strings.Builder
+	cmd := exec.Command(filepath.Join(bin, "twg"), "--plugin-dir", bin, "run", "--until-caught-up", file)
+	cmd.Stdout = &out
+	p := rig.Start(t, cmd)
+	p.Wait()
+	return p.Said(), out.String()
 }
