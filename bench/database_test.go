@@ -55,6 +55,32 @@ func TestPeersAreMeasuredByTheirTable(t *testing.T) {
 	}
 }
 
+func TestCeilingsWriteTheRowsThatTwgWrote(t *testing.T) {
+	d, err := startDatabase(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(d.close)
+	execAll(t, d, "create table bench (_twg_record_id uuid primary key, partition int, position bigint, value bytea)",
+		"insert into bench select gen_random_uuid(), i % 4, i / 4, int4send(i) from generate_series(0, 40001) i", "create table written as table bench")
+	ceilings := newCeilings()
+	if err := (&arena{database: d}).keepRows(t.Context(), ceilings); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range ceilings {
+		execAll(t, d, "drop table bench")
+		if err := c.load(t.Context(), d); err != nil {
+			t.Fatal(err)
+		}
+		var got [4]int
+		err := d.conn.QueryRow(t.Context(), `select count(*), count(distinct xmin::text), (select count(*) from pg_indexes where tablename = 'bench'),
+			(select count(*) from (select `+c.columns+` from written except table bench) lacking) from bench`).Scan(&got[0], &got[1], &got[2], &got[3])
+		if want := [4]int{40002, 6, 1, 0}; err != nil || got != want {
+			t.Errorf("%s: rows, commits, indexes and lacking rows are %v, want %v; error %v", c.Name, got, want, err)
+		}
+	}
+}
+
 func execAll(t *testing.T, d *database, statements ...string) {
 	t.Helper()
 	for _, sql := range statements {

@@ -38,6 +38,7 @@ type competitor struct {
 type field struct {
 	Options     options       `json:"options"`
 	Competitors []*competitor `json:"programs"`
+	Ceilings    []*ceiling    `json:"ceilings,omitempty"`
 	// Skipped has the reason for each peer that could not be had.
 	Skipped map[string]string `json:"skipped,omitempty"`
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -32,6 +33,7 @@ func (f *field) write(out io.Writer) {
 	fmt.Fprintf(out, "%s records, %d cores.\n", withCommas(f.Options.Records), runtime.NumCPU())
 	if len(f.Competitors[0].Rounds) > 0 {
 		f.writeRates(out)
+		f.writeCeilings(out)
 	}
 	if f.Competitors[0].Killed != nil {
 		f.writeFaults(out)
@@ -45,7 +47,7 @@ func (f *field) writeRates(out io.Writer) {
 	fmt.Fprint(out, "\n| program | rows/s | twg's lead (range) | CPU s per million | PostgreSQL's | peak MB | fewest arrived |\n|---|---|---|---|---|---|---|\n")
 	target := ""
 	for _, c := range f.Competitors {
-		lead := f.Competitors[0].leadOver(c)
+		lead := leadOf(f.Competitors[0].Rounds, c.Rounds)
 		if len(lead) == 0 {
 			continue
 		}
@@ -61,22 +63,23 @@ func (f *field) writeRates(out io.Writer) {
 }
 
 func (c *competitor) writeRate(out io.Writer, lead []float64) {
-	var rate, cpu, server, memory []float64
-	var arrived []int64
-	for _, l := range c.Rounds {
-		rate, cpu, server = append(rate, l.Rate), append(cpu, l.CPU), append(server, l.DatabaseCPU)
-		memory, arrived = append(memory, l.Memory), append(arrived, l.Rows-l.Duplicates)
-	}
-	fmt.Fprintf(out, "| %s %s | %s | %.2f (%.2f-%.2f) | %.1f | %.1f | %.0f | %s |\n", c.Name, c.Version, withCommas(int64(median(rate)+50)/100*100),
-		median(lead), slices.Min(lead), slices.Max(lead), median(cpu), median(server), median(memory), withCommas(slices.Min(arrived)))
+	m := typical(c.Rounds)
+	fewest := slices.MinFunc(c.Rounds, func(a, b lap) int { return cmp.Compare(a.Rows-a.Duplicates, b.Rows-b.Duplicates) })
+	fmt.Fprintf(out, "| %s %s | %s | %s | %.1f | %.1f | %.0f | %s |\n", c.Name, c.Version, inHundreds(m.Rate),
+		withRange(lead), m.CPU, m.DatabaseCPU, m.Memory, withCommas(fewest.Rows-fewest.Duplicates))
 }
 
-// leadOver is the ratio of the two rates in each round.
-func (c *competitor) leadOver(other *competitor) (ratios []float64) {
-	for i := range min(len(c.Rounds), len(other.Rounds)) {
-		ratios = append(ratios, c.Rounds[i].Rate/other.Rounds[i].Rate)
+// writeCeilings compares them with Telegraf, whose rate the target is about, or else with twg.
+func (f *field) writeCeilings(out io.Writer) {
+	other := f.Competitors[max(0, slices.IndexFunc(f.Competitors, func(c *competitor) bool { return c.Name == "telegraf" }))]
+	head := "\n| PostgreSQL alone, given | rows/s | times " + other.Name + " (range) | its CPU s per million |\n|---|---|---|---|\n"
+	for _, c := range f.Ceilings {
+		if lead := leadOf(c.Rounds, other.Rounds); len(lead) > 0 {
+			m := typical(c.Rounds)
+			fmt.Fprintf(out, "%s| %s | %s | %s | %.1f |\n", head, c.Name, inHundreds(m.Rate), withRange(lead), m.DatabaseCPU)
+			head = ""
+		}
 	}
-	return ratios
 }
 
 func (f *field) writeFaults(out io.Writer) {
@@ -95,6 +98,12 @@ func (o ordeal) String() string {
 	}
 	return s
 }
+
+func withRange(ratios []float64) string {
+	return fmt.Sprintf("%.2f (%.2f-%.2f)", median(ratios), slices.Min(ratios), slices.Max(ratios))
+}
+
+func inHundreds(x float64) string { return withCommas(int64(x+50) / 100 * 100) }
 
 func withCommas(n int64) string {
 	if n < 1000 {

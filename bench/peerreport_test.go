@@ -18,6 +18,7 @@ func TestPeersReport(t *testing.T) {
 			Killed: &ordeal{arrivals: holed}, Outage: &ordeal{whole, 70, true},
 		},
 	}}
+	f.Ceilings = []*ceiling{{Name: "all", Rounds: []lap{{Rate: 5000, DatabaseCPU: 4}, {Rate: 9000, DatabaseCPU: 6}}}, {Name: "failed"}}
 	f.enter(t.Context(), peers.Peer{Name: "absent", Get: func(context.Context) (peers.Runner, string, error) {
 		return nil, "", errors.New("no mvn")
 	}})
@@ -25,6 +26,7 @@ func TestPeersReport(t *testing.T) {
 	f.write(&out)
 	for _, want := range []string{
 		"| telegraf v1 | 2,500 | 1.75 (1.50-2.00) | 1.0 | 2.0 | 3 | 4,000 |", "2 times Telegraf: short",
+		"| times telegraf (range) |", "| all | 7,000 | 2.75 (2.50-3.00) | 5.0 |\n\n",
 		"| telegraf | 1,002 / 1,000 | 0 / 0, needed a restart | 70 |", "Skipped absent: no mvn",
 	} {
 		if !strings.Contains(out.String(), want) {

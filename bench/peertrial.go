@@ -84,8 +84,8 @@ func (t *trial) underway(ctx context.Context) error {
 	})
 }
 
-func (t *trial) watch() *sampler {
-	return startSampler(t.pid, roleHost, t.cluster.Node(0).PID(), t.database.server.PID())
+func (a *arena) watch(pid int) *sampler {
+	return startSampler(pid, roleHost, a.cluster.Node(0).PID(), a.database.server.PID())
 }
 
 // reach waits for a growing number to get to goal.
@@ -107,6 +107,13 @@ type arrivals struct {
 	Rows       int64 `json:"rows"`
 	Duplicates int64 `json:"duplicates"`
 	Lost       int64 `json:"lost"`
+}
+
+func (a arrivals) exact() error {
+	if a.Lost != 0 || a.Duplicates != 0 {
+		return fmt.Errorf("wrong result: %d duplicates, %d records lost", a.Duplicates, a.Lost)
+	}
+	return nil
 }
 
 // count takes a record for lost if its value is missing or cut short.
