@@ -105,7 +105,7 @@ func (p *looked) lane(s pipeline.SecondaryStatus, hide func(error) string) view.
 		Name: s.Name, Live: p.run.Role != config.RoleRecovery && !l.Follows, Recovers: p.run.rebuilds(s.Name), Open: l.Open,
 		BufferedBytes: l.Buffered, Delivered: l.Delivered, ShedBatches: l.Sheds, ShedRows: l.ShedRows, SetAside: l.SetAside + b.SetAside,
 		GivenUp: l.GivenUp, Restarts: l.Restarts,
-		Looked: b.At, Unclaimed: int64(b.Unclaimed), LivePositions: b.Live,
+		Unreached: b.Unreached, Looked: b.At, Unclaimed: int64(b.Unclaimed), LivePositions: b.Live,
 		BacklogWindows: int64(b.Windows), BacklogPositions: b.Positions, Rebuilt: b.Rebuilt, Unrecoverable: b.Unrecoverable,
 	}
 	m := &s.Measured

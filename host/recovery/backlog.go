@@ -28,6 +28,8 @@ type Backlog struct {
 	// the last planning or delivery error.
 	At  time.Time
 	Err error
+	// Unreached is true until the sink has passed Config.Check or taken a rebuilt record.
+	Unreached bool
 }
 
 // Known reports whether the counts of what is missing can be relied on.

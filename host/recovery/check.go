@@ -36,6 +36,9 @@ func (r *Worker) checkIfDue(ctx context.Context) error {
 	err := r.cfg.Check(ctx)
 	if err == nil {
 		r.checkedAt = time.Now()
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.backlog.Unreached = false
 	}
 	return err
 }

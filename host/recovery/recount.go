@@ -25,6 +25,7 @@ func (r *Worker) Backlog() Backlog {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	b := r.backlog
+	b.Unreached = b.Unreached && b.Rebuilt == 0
 	if !r.askedAt.IsZero() && time.Since(r.askedAt) >= staleAfter {
 		b.At, b.Err = time.Time{}, cmp.Or(b.Err, errUncounted)
 	}
@@ -40,12 +41,6 @@ func (r *Worker) Recount(ctx context.Context) error {
 		r.backlog.At = time.Time{}
 	}
 	return err
-}
-
-func (r *Worker) counted() bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.backlog.Known()
 }
 
 func (r *Worker) beginCount() time.Time {
@@ -73,9 +68,7 @@ func (r *Worker) keepCounting(ctx context.Context, streams []sdk.Stream) (stop f
 	wg.Go(func() {
 		for rest := recordEvery; sinksession.PauseOrStop(ctx, r.cfg.Stop, rest); {
 			began := time.Now()
-			if r.counted() { // the first count must follow the check of the sink
-				_ = r.recount(ctx, streams) // Backlog tells of a store that keeps failing
-			}
+			_ = r.recount(ctx, streams) // Backlog tells of a store that keeps failing
 			rest = min(max(recordEvery, restPerCount*time.Since(began)), time.Minute)
 		}
 	})
@@ -87,7 +80,7 @@ func (r *Worker) setBacklog(b Backlog, at time.Time) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if old := r.backlog; !at.Before(old.At) {
-		b.Rebuilt, b.SetAside, b.Err, b.At = old.Rebuilt, old.SetAside, old.Err, at
+		b.Rebuilt, b.SetAside, b.Err, b.Unreached, b.At = old.Rebuilt, old.SetAside, old.Err, old.Unreached, at
 		r.backlog, r.askedAt = b, time.Time{}
 	}
 }

@@ -3,6 +3,7 @@ package recovery
 import (
 	"context"
 	"errors"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -48,17 +49,33 @@ func TestTheBacklogIsUnknownWhileTheStoreIsAway(t *testing.T) {
 	}
 }
 
-func TestTheBacklogIsUnknownUntilTheSinkWasChecked(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		w, _ := newWorker(t, newTable(1, 10), func(*sdk.Span) sdk.OutcomeKind { return sdk.Durable })
-		w.cfg.Check = func(ctx context.Context) error {
-			if sinksession.Pause(ctx, time.Minute); w.Backlog().Known() {
-				t.Error("it is known already")
+func TestTheBacklogIsCountedWhileTheSinkIsUnreached(t *testing.T) {
+	for name, c := range map[string]struct {
+		check     error
+		unreached bool // when the first records are written
+	}{"check passes": {nil, false}, "check fails": {errors.New("connection reset"), true}} {
+		synctest.Test(t, func(t *testing.T) {
+			var w *Worker
+			var first sync.Once
+			var writing Backlog
+			w, _ = newWorker(t, newTable(1, 10), func(*sdk.Span) sdk.OutcomeKind {
+				first.Do(func() { writing = w.Backlog() })
+				return sdk.Durable
+			})
+			cfg := w.cfg
+			cfg.Check = func(ctx context.Context) error {
+				sinksession.Pause(ctx, time.Minute)
+				if b := w.Backlog(); !b.Known() || b.Positions != 10 || !b.Unreached {
+					t.Errorf("%s: during the check: %+v", name, b)
+				}
+				return c.check
 			}
-			return nil
-		}
-		if _, err := w.All(t.Context()); err != nil || !w.Backlog().Known() {
-			t.Errorf("%+v: %v", w.Backlog(), err)
-		}
-	})
+			w = New(cfg)
+			defer w.Leave(t.Context())
+			_, err := w.Once(t.Context(), nil, Options{WindowRows: cfg.WindowRows})
+			if b := w.Backlog(); !errors.Is(err, c.check) || writing.Unreached != c.unreached || b.Unreached {
+				t.Errorf("%s: first %+v, then %+v: %v", name, writing, b, err)
+			}
+		})
+	}
 }

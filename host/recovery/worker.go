@@ -56,6 +56,7 @@ func New(cfg Config) *Worker {
 		watched: map[uint64]watchedLease{}, claimed: map[uint64]uint64{}, smaller: map[uint64]int{}, delivering: make(chan struct{}, 1),
 		lost: map[sdk.Stream]*coverage.Set{}, toRetry: map[sdk.Stream]*coverage.Set{}, spread: map[sdk.Stream]float64{},
 	}
+	r.backlog.Unreached = cfg.Check != nil
 	r.searcher = newSearcher(r)
 	return r
 }

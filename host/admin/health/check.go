@@ -165,7 +165,7 @@ func (c *check) lanes() {
 		}
 		switch {
 		case !l.RecoveryFailed.Wrong():
-			if !c.p.Role.Ingests() && !l.Known() {
+			if !c.p.Role.Ingests() && (!l.Known() || l.Unreached) {
 				c.reason(Starting, l.Name, time.Time{}, "recovery has not yet checked what needs rebuilding")
 			}
 		case c.p.Role.Ingests():

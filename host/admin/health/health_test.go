@@ -95,6 +95,10 @@ var readyCases = map[string]readyCase{
 		*p = recoverer(p, view.Fault{})
 		p.Lanes[0].Looked = time.Time{}
 	}, want: []Code{Starting}, says: "has not yet checked"},
+	"recovery alone has not reached its sink": {breaks: func(p *view.Pipeline, _ time.Time) {
+		*p = recoverer(p, view.Fault{})
+		p.Lanes[0].Unreached = true
+	}, want: []Code{Starting}, says: "has not yet checked"},
 	"recovery alone, no process":   {breaks: func(p *view.Pipeline, _ time.Time) { *p = recoverer(p, view.Fault{}); p.Plugins[2].PID = 0 }, want: []Code{PluginDown}},
 	"it says nothing":              {breaks: func(p *view.Pipeline, now time.Time) { p.Answered = now.Add(-SilentAfter) }, want: []Code{Unresponsive}},
 	"it has said nothing for long": {breaks: func(p *view.Pipeline, now time.Time) { p.Answered = now.Add(-time.Hour) }, want: []Code{Unresponsive}},

@@ -160,6 +160,8 @@ type Lane struct {
 	Failed   Fault `json:"failed,omitzero"` // of the live lane
 	// RecoveryFailed is why the latest recovery attempt failed.
 	RecoveryFailed Fault `json:"recovery_failed,omitzero"`
+	// Unreached is true while recovery waits for the sink's first answer.
+	Unreached bool `json:"unreached,omitempty"`
 
 	// These are empty without a live lane. Latency is the time from sending a batch to
 	// its last receipt, in seconds.
