@@ -1,6 +1,11 @@
 package source
 
-import "testing"
+import (
+	"slices"
+	"testing"
+
+	"github.com/twg-io/twg/sdk"
+)
 
 func (h *host) setCredit(n int64) {
 	h.mu.Lock()
@@ -22,6 +27,25 @@ func TestTheLagGrowsWhileNothingIsRead(t *testing.T) {
 		h.until("the file's size", func() bool { return h.lastEnd == 18 })
 		h.setCredit(1 << 40)
 		h.until("the end of the last whole line", func() bool { return h.lastEnd == 8 })
+	}
+}
+
+type toldEnds struct {
+	sdk.Events
+	ends []int64
+}
+
+func (e *toldEnds) Lag(ls []sdk.Lag) { e.ends = append(e.ends, ls[0].End) }
+
+func TestARunsFirstEndIsExactAlthoughItsFileHasGrown(t *testing.T) {
+	told := &toldEnds{}
+	r := &reader{table: &table{}, events: told}
+	f := &file{state: started, dirty: true, seen: seen{size: 9}}
+	for _, f.run = range []uint64{1, 1, 2} {
+		r.lagInPlace(&turn{file: f, run: f.run, plain: true}, 4)
+	}
+	if want := []int64{4, 9, 9, 4, 9}; !slices.Equal(told.ends, want) {
+		t.Errorf("the ends are %v, want %v", told.ends, want)
 	}
 }
 
