@@ -62,15 +62,14 @@ func TestCeilingsWriteTheRowsThatTwgWrote(t *testing.T) {
 	}
 	t.Cleanup(d.close)
 	execAll(t, d, "create table bench (_twg_record_id uuid primary key, partition int, position bigint, value bytea)",
-		"insert into bench select gen_random_uuid(), i % 4, i / 4, int4send(i) from generate_series(0, 40001) i", "create table written as table bench")
-	ceilings := newCeilings()
-	if err := (&arena{database: d}).keepRows(t.Context(), ceilings); err != nil {
+		"insert into bench select gen_random_uuid(), i % 4, i / 4, int4send(i) || repeat('x', 410)::bytea from generate_series(0, 40001) i", "create table written as table bench")
+	a, ceilings := &arena{database: d, records: 40002}, newCeilings()
+	if err := a.keepRows(t.Context(), ceilings); err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range ceilings {
-		execAll(t, d, "drop table bench")
-		if err := c.load(t.Context(), d); err != nil {
-			t.Fatal(err)
+		if l, err := a.runCeiling(t.Context(), c); err != nil || l.Rate <= 0 {
+			t.Fatalf("%s: %+v, %v", c.Name, l, err)
 		}
 		var got [4]int
 		err := d.conn.QueryRow(t.Context(), `select count(*), count(distinct xmin::text), (select count(*) from pg_indexes where tablename = 'bench'),
@@ -78,6 +77,10 @@ func TestCeilingsWriteTheRowsThatTwgWrote(t *testing.T) {
 		if want := [4]int{40002, 6, 1, 0}; err != nil || got != want {
 			t.Errorf("%s: rows, commits, indexes and lacking rows are %v, want %v; error %v", c.Name, got, want, err)
 		}
+	}
+	ceilings[0].transactions[3] = nil
+	if _, err := a.runCeiling(t.Context(), ceilings[0]); err == nil || !strings.Contains(err.Error(), "10000 records lost") {
+		t.Errorf("without a partition: %v", err)
 	}
 }
 

@@ -2,8 +2,11 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
+	"os"
+	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
 	"golang.org/x/sync/errgroup"
@@ -17,7 +20,7 @@ const (
 )
 
 // ceiling is PostgreSQL alone, given ready-made COPY data and no broker to share the
-// cores with. It bounds any program that stores the same rows.
+// cores with. It bounds a program that writes the same rows through a connection a partition.
 type ceiling struct {
 	Name   string `json:"name"`
 	Rounds []lap  `json:"rounds"`
@@ -58,15 +61,37 @@ func (c *ceiling) keep(ctx context.Context, conn *pgconn.PgConn, partition int) 
 		if err != nil || tag.RowsAffected() == 0 {
 			return err
 		}
-		c.transactions[partition] = append(c.transactions[partition], data.Bytes())
+		c.transactions[partition] = append(c.transactions[partition], bytes.Clone(data.Bytes()))
 	}
 }
 
-// load writes the rows into a new table, each partition through its own connection.
-func (c *ceiling) load(ctx context.Context, d *database) error {
-	if _, err := d.conn.Exec(ctx, fmt.Sprintf("create table %s (%s)", tableName, c.table)); err != nil {
+// runCeiling times the whole load. Its connections commit in waves, so a clock that
+// started at a commit would miss most of the work for the next three.
+func (a *arena) runCeiling(ctx context.Context, c *ceiling) (lap, error) {
+	if err := c.createTable(ctx, a.database); err != nil {
+		return lap{}, err
+	}
+	watch, from := startSampler(os.Getpid(), roleHost, 0, a.database.server.PID()), time.Now()
+	err := c.load(ctx, a.database)
+	to := time.Now()
+	if watch.finish(); err != nil {
+		return lap{}, err
+	}
+	whole := lapOf(watch, milestone{from, 0}, milestone{to, a.records})
+	arrived, err := a.count(ctx, "_twg_record_id")
+	return lap{arrivals: arrived, Rate: whole.Rate, DatabaseCPU: whole.DatabaseCPU}, cmp.Or(err, arrived.exact())
+}
+
+func (c *ceiling) createTable(ctx context.Context, d *database) error {
+	if err := (rawTable{d}).prepare(ctx, task{}); err != nil {
 		return err
 	}
+	_, err := d.conn.Exec(ctx, fmt.Sprintf("create table %s (%s)", tableName, c.table))
+	return err
+}
+
+// load writes each partition through its own connection.
+func (c *ceiling) load(ctx context.Context, d *database) error {
 	g, ctx := errgroup.WithContext(ctx)
 	for _, transactions := range c.transactions {
 		g.Go(func() error { return commitEach(ctx, d.dsn(), transactions) })

@@ -80,7 +80,7 @@ func stopDatabase(ctx context.Context, t *trial, o *ordeal) error {
 	if err := t.database.server.Stop(ctx); err != nil {
 		return err
 	}
-	watch := t.watch(t.pid)
+	watch := t.watch()
 	select {
 	case <-ctx.Done():
 	case <-time.After(peerOutage):

@@ -14,24 +14,24 @@ import (
 type lap struct {
 	arrivals
 	Rate        float64 `json:"rows_per_s"`
-	CPU         float64 `json:"cpu_s_per_m"`
+	CPU         float64 `json:"cpu_s_per_m,omitempty"`
 	DatabaseCPU float64 `json:"database_cpu_s_per_m"`
-	Memory      float64 `json:"peak_rss_mb"`
+	Memory      float64 `json:"peak_rss_mb,omitempty"`
 }
 
-// timeLap measures run, which fills the table, and ends watch.
-func (a *arena) timeLap(ctx context.Context, watch *sampler, identity string, run func() error) (lap, error) {
-	err := run()
+func (t *trial) timeLap(ctx context.Context) (lap, error) {
+	watch := t.watch()
+	err := t.finish(ctx)
 	watch.finish()
 	if err != nil {
 		return lap{}, err
 	}
-	from, to, err := a.steadyPart(ctx)
+	from, to, err := t.steadyPart(ctx)
 	if err != nil {
 		return lap{}, err
 	}
 	l := lapOf(watch, from, to)
-	l.arrivals, err = a.count(ctx, identity)
+	l.arrivals, err = t.count(ctx, t.who.peer.Identity)
 	return l, err
 }
 

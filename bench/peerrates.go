@@ -1,8 +1,8 @@
 package main
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -69,16 +69,8 @@ func (a *arena) runLap(ctx context.Context, c *competitor) (lap, error) {
 	if err != nil {
 		return lap{}, err
 	}
-	l, err := a.timeLap(ctx, a.watch(t.pid), c.peer.Identity, func() error { return t.finish(ctx) })
-	return l, errors.Join(err, c.check(l.arrivals))
-}
-
-func (a *arena) runCeiling(ctx context.Context, c *ceiling) (lap, error) {
-	if err := (rawTable{a.database}).prepare(ctx, task{}); err != nil {
-		return lap{}, err
-	}
-	l, err := a.timeLap(ctx, a.watch(os.Getpid()), "_twg_record_id", func() error { return c.load(ctx, a.database) })
-	return l, errors.Join(err, l.exact())
+	l, err := t.timeLap(ctx)
+	return l, cmp.Or(err, c.check(l.arrivals))
 }
 
 // check holds twg to its promise. What the peers do is only reported.

@@ -33,7 +33,6 @@ func (f *field) write(out io.Writer) {
 	fmt.Fprintf(out, "%s records, %d cores.\n", withCommas(f.Options.Records), runtime.NumCPU())
 	if len(f.Competitors[0].Rounds) > 0 {
 		f.writeRates(out)
-		f.writeCeilings(out)
 	}
 	if f.Competitors[0].Killed != nil {
 		f.writeFaults(out)
@@ -56,6 +55,7 @@ func (f *field) writeRates(out io.Writer) {
 			target = fmt.Sprintf(" Expected: %.0f times Telegraf: %s.", minOverTelegraf, verdict(median(lead) >= minOverTelegraf))
 		}
 	}
+	f.writeCeilings(out)
 	if f.Options.Records < minPeerRecords {
 		target = fmt.Sprintf(" Not judged: rates and CPU are unreliable below ROWS=%d.", minPeerRecords)
 	}
@@ -72,7 +72,7 @@ func (c *competitor) writeRate(out io.Writer, lead []float64) {
 // writeCeilings compares them with Telegraf, whose rate the target is about, or else with twg.
 func (f *field) writeCeilings(out io.Writer) {
 	other := f.Competitors[max(0, slices.IndexFunc(f.Competitors, func(c *competitor) bool { return c.Name == "telegraf" }))]
-	head := "\n| PostgreSQL alone, given | rows/s | times " + other.Name + " (range) | its CPU s per million |\n|---|---|---|---|\n"
+	head := "\n| PostgreSQL alone, given | rows/s | times " + other.Name + " (range) | PostgreSQL's CPU s per million |\n|---|---|---|---|\n"
 	for _, c := range f.Ceilings {
 		if lead := leadOf(c.Rounds, other.Rounds); len(lead) > 0 {
 			m := typical(c.Rounds)

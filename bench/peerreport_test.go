@@ -38,6 +38,17 @@ func TestPeersReport(t *testing.T) {
 	}
 }
 
+func TestWithoutTelegrafCeilingsAreComparedWithTwg(t *testing.T) {
+	f := field{
+		Competitors: []*competitor{{Name: "twg", Rounds: []lap{{Rate: 200}}}, {Name: "bento", Rounds: []lap{{Rate: 100}}}},
+		Ceilings:    []*ceiling{{Name: "all", Rounds: []lap{{Rate: 300}}}},
+	}
+	var out strings.Builder
+	if f.write(&out); !strings.Contains(out.String(), "times twg") || !strings.Contains(out.String(), "| all | 300 | 1.50 ") {
+		t.Error(&out)
+	}
+}
+
 func TestAShortRaceIsNotJudged(t *testing.T) {
 	for records, judged := range map[int64]bool{20_000: false, 400_000: true} {
 		f := field{Options: options{Records: records}, Competitors: []*competitor{

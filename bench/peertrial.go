@@ -84,8 +84,8 @@ func (t *trial) underway(ctx context.Context) error {
 	})
 }
 
-func (a *arena) watch(pid int) *sampler {
-	return startSampler(pid, roleHost, a.cluster.Node(0).PID(), a.database.server.PID())
+func (t *trial) watch() *sampler {
+	return startSampler(t.pid, roleHost, t.cluster.Node(0).PID(), t.database.server.PID())
 }
 
 // reach waits for a growing number to get to goal.

@@ -50,11 +50,12 @@ type sampler struct {
 }
 
 // startSampler watches root as rootRole, its children by their names, and the
-// broker and, unless it is 0, the database.
+// broker and the database, unless they are 0.
 func startSampler(root int, rootRole string, broker, database int) *sampler {
-	s := &sampler{root: root, database: database, stop: make(chan struct{}), tracks: map[int]*track{
-		root: {role: rootRole}, broker: {role: roleBroker},
-	}}
+	s := &sampler{root: root, database: database, stop: make(chan struct{}), tracks: map[int]*track{root: {role: rootRole}}}
+	if broker != 0 {
+		s.tracks[broker] = &track{role: roleBroker}
+	}
 	if database != 0 {
 		s.tracks[database] = &track{role: roleDatabase}
 	}
