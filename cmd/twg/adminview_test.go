@@ -29,7 +29,7 @@ func told(now time.Time) pipeline.Status {
 			Name:     "lake",
 			Live:     lane.Status{Open: true, Buffered: 1, Delivered: 2, Sheds: 3, ShedRows: 4, SetAside: 5, GivenUp: 6, Restarts: 7},
 			Measured: measured(4),
-			Backlog:  recovery.Backlog{Windows: 1, Unclaimed: 2, Positions: 3, Live: 4, Unrecoverable: 5, Rebuilt: 6, SetAside: 7, At: now, Err: err},
+			Backlog:  recovery.Backlog{Windows: 1, Unclaimed: 2, Positions: 3, Live: 4, Unrecoverable: 5, Rebuilt: 6, SetAside: 7, At: now, Err: err, Unreached: true},
 		}},
 		Observed: pipeline.Observed{SinkSince: now, Batches: 1, Oldest: now, Uncommitted: now, Commits: 2, CommitFailures: 3, CommitError: err, CommitSince: now,
 			Measured: measured(1)},
