@@ -25,6 +25,7 @@ func TestProblemsOfAColumn(t *testing.T) {
 		"v int32; expr a + 'x'":         "overload",
 		"v int32; expr a > 1":           "result is bool",
 		"v bool; expr 'a'.matches('(')": "expr: Invalid expression",
+		"v json; expr {b'a': 1}":        "cannot be a key",
 		"v int32; default 1.5":          "default: Value does not fit",
 		"v int32; default 1; min 2":     "default is below",
 		"v int32; min 2; max 1":         "max: Empty range",

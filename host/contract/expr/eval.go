@@ -83,8 +83,11 @@ func cutShort(err error) bool {
 }
 
 func adviseOnTypes(err error) error {
-	if strings.HasPrefix(err.Error(), "no such overload") {
+	switch text := err.Error(); {
+	case strings.HasPrefix(text, "no such overload"):
 		return fmt.Errorf("an operand has the wrong type; convert it, as in double(j.x) * 2.0: %w", err)
+	case strings.HasSuffix(text, "unhashable type types.Bytes"), strings.HasSuffix(text, "qualifier type: types.Bytes"):
+		return errors.New("bytes cannot be a key or be looked up; convert them with string(x)")
 	}
 	return err
 }

@@ -2,6 +2,7 @@ package expr
 
 import (
 	"cmp"
+	"fmt"
 	"iter"
 	"maps"
 
@@ -31,7 +32,13 @@ func newProgram(env *cel.Env, tree *ast.AST, inputs map[string]int) (*Program, e
 	return p, cmp.Or(err, nullErr, withheldErr, p.split(env, tree))
 }
 
-func limitedProgram(env *cel.Env, tree *ast.AST, steps uint64) (cel.Program, error) {
+// limitedProgram recovers as Eval does, since planning evaluates the constant parts.
+func limitedProgram(env *cel.Env, tree *ast.AST, steps uint64) (_ cel.Program, err error) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			err = adviseOnTypes(fmt.Errorf("internal error: %v", cause))
+		}
+	}()
 	options := []cel.ProgramOption{cel.EvalOptions(cel.OptOptimize)}
 	if multipliesWork(tree) { // counting is slow, so only where it can matter
 		options = append(options, cel.CostLimit(steps))
