@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net"
 	"os"
+	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -20,21 +21,31 @@ func (r *reader) attendWaiting(ctx context.Context, l listener) {
 		r.log.Warn("peers that wait to be accepted are disconnected, and what they sent is lost", "error", err)
 	}
 	defer r.queued.Store(0)
-	for i, c := range waiting {
+	for i, w := range waiting {
 		r.queued.Store(int64(len(waiting) - i))
 		if ctx.Err() == nil && r.takeSeat(ctx) {
-			r.wg.Go(func() { r.attend(ctx, c) })
+			r.wg.Go(func() { r.attendWaiter(ctx, w) })
 		} else {
 			r.cutOff.Add(1)
-			c.Close()
+			w.Close()
 		}
 	}
 }
 
-func acceptWaiting(l listener) (waiting []net.Conn, _ error) {
+// attendWaiter does not wait again for a peer that has outstayed in the queue, or
+// many idle ones would use up the drain.
+func (r *reader) attendWaiter(ctx context.Context, w waiter) {
+	if r.tls == nil && w.outstayed(time.Now()) {
+		r.cutOff.Add(1)
+		_ = w.Conn.(*net.TCPConn).CloseRead()
+	}
+	r.attend(ctx, w.Conn)
+}
+
+func acceptWaiting(l listener) (waiting []waiter, _ error) {
 	defer l.Close()
 	unlink(l)
-	for hasWaiting(l) {
+	for hasEvent(l, unix.POLLIN) {
 		if len(waiting) == maxWaiting {
 			return waiting, errors.New("they keep coming")
 		}
@@ -43,7 +54,7 @@ func acceptWaiting(l listener) (waiting []net.Conn, _ error) {
 		if err != nil {
 			return waiting, err
 		}
-		waiting = append(waiting, c)
+		waiting = append(waiting, newWaiter(c))
 	}
 	return waiting, nil
 }
@@ -56,17 +67,20 @@ func unlink(l listener) {
 	}
 }
 
-func hasWaiting(l listener) (waiting bool) {
-	if raw, err := l.SyscallConn(); err == nil {
-		_ = raw.Control(func(fd uintptr) { waiting = isReadable(fd) })
+func withDescriptor(c syscall.Conn, use func(fd int)) {
+	if raw, err := c.SyscallConn(); err == nil {
+		_ = raw.Control(func(fd uintptr) { use(int(fd)) })
 	}
-	return waiting
 }
 
-func isReadable(fd uintptr) bool {
-	for {
-		if n, err := unix.Poll([]unix.PollFd{{Fd: int32(fd), Events: unix.POLLIN}}, 0); !errors.Is(err, unix.EINTR) {
-			return n > 0
+// hasEvent is also true of a broken socket.
+func hasEvent(c syscall.Conn, event int16) (has bool) {
+	withDescriptor(c, func(fd int) {
+		for err := error(unix.EINTR); errors.Is(err, unix.EINTR); {
+			var n int
+			n, err = unix.Poll([]unix.PollFd{{Fd: int32(fd), Events: event}}, 0)
+			has = n > 0
 		}
-	}
+	})
+	return has
 }
