@@ -94,9 +94,6 @@ func TestComputedColumns(t *testing.T) {
 		"string?; expr string(none)":                                     "null",
 		"json; expr {j.a: 1}":                                            "type list cannot name a field",
 		"json; expr {none: 1}":                                           "type null_type cannot name a field",
-		"json; expr {bytes(string(n)): 1}":                               "convert them with string(x)",
-		"bool; expr dyn(bytes(string(n))) in j":                          "convert them with string(x)",
-		"json; expr j[dyn(bytes(string(n)))]":                            "convert them with string(x)",
 		"json; expr {1: 1, '1': 2}":                                      `two keys name the field "1"`,
 		"json; expr {1: 1, '': 2}":                                       `{"":2,"1":1}`,
 		"int32?; expr n / 0":                                             "division by zero",
@@ -110,6 +107,12 @@ func TestComputedColumns(t *testing.T) {
 		} else if got, _ := outcomes(setOf(s).NewConverter(Append), record); !strings.HasSuffix(got[0], " "+want) {
 			t.Errorf("%s: got %s, want %s", column, got[0], want)
 		}
+	}
+}
+
+func TestBytesAreNoKeys(t *testing.T) {
+	for _, e := range []string{"{b: 1}", "dyn(b) in j", "j[dyn(b)]"} {
+		expect(t, setOf(plain("b bytes", "j json", "v json; expr "+e)), Append, `{"b":"YQ==","j":{"a":1}} -> !convert them with string(x)`)
 	}
 }
 
