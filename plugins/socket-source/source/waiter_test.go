@@ -1,21 +1,30 @@
 package source
 
 import (
+	"errors"
 	"io"
 	"net"
 	"runtime"
 	"strings"
 	"testing"
 	"time"
+
+	"golang.org/x/sys/unix"
 )
 
-func tcpPair(t *testing.T) (near *net.TCPConn, far *client) {
+func queuedPeer(t *testing.T) (listener, *client) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer l.Close()
-	far = dial(t, "tcp", l.Addr().String())
+	t.Cleanup(func() { l.Close() })
+	far, queue := dial(t, "tcp", l.Addr().String()), l.(listener)
+	awaitArrival(t, func() bool { return hasEvent(queue, unix.POLLIN) })
+	return queue, far
+}
+
+func tcpPair(t *testing.T) (near *net.TCPConn, far *client) {
+	l, far := queuedPeer(t)
 	c, err := l.Accept()
 	if err != nil {
 		t.Fatal(err)
@@ -64,8 +73,26 @@ func TestOutstayingInTheQueue(t *testing.T) {
 	}
 }
 
-// No drain is under way, so nothing else would end this peer.
-func TestAPeerThatHasOutstayedIsReadAndCutOff(t *testing.T) {
+// The intake has not ended, so nothing but its silence in the queue can end this peer.
+func TestAPeerThatHasOutstayedIsCutOff(t *testing.T) {
+	h := stalled(t, `"listen":%q,"max_connections":2`, freeAddress(t))
+	h.resumeCredit()
+	r := h.reader.(*reader)
+	awaitArrival(t, func() bool { return len(r.seats) == 1 }) // the source's own listener has one
+	r.takeSeat(t.Context())
+	l, far := queuedPeer(t)
+	go r.attendWaiting(r.life, l)
+	awaitArrival(t, func() bool { return r.queued.Load() == 1 })
+	time.AfterFunc(patience, func() { <-r.seats })
+	_ = far.SetReadDeadline(time.Now().Add(20 * time.Second))
+	if _, err := far.in.ReadByte(); !errors.Is(err, io.EOF) {
+		t.Fatalf("the peer was not cut off: %v", err)
+	}
+	h.close()
+	h.awaitLog("connected=1")
+}
+
+func TestWhatAPeerSentBeforeItOutstayedIsRead(t *testing.T) {
 	h := stalled(t, `"listen":%q`, freeAddress(t))
 	h.resumeCredit()
 	near, far := tcpPair(t)
@@ -76,8 +103,6 @@ func TestAPeerThatHasOutstayedIsReadAndCutOff(t *testing.T) {
 	defer time.AfterFunc(10*time.Second, func() { t.Error("the peer was awaited"); far.Close() }).Stop()
 	r.attendWaiter(t.Context(), waiter{near, time.Now().Add(-patience), 4})
 	h.await("a", "b")
-	h.close()
-	h.awaitLog("connected=1")
 }
 
 func TestATLSPeerDoesNotOutstayInTheQueue(t *testing.T) {
