@@ -151,16 +151,17 @@ func (st *Store) lane(ctx context.Context, q querier, lane string, streams []sdk
 }
 
 // HeldWithin returns the parts of each window that raw holds.
-func (st *Store) HeldWithin(ctx context.Context, q querier, ws []sdk.Window) ([][]coverage.Interval, error) {
+func (st *Store) HeldWithin(ctx context.Context, q querier, ws []sdk.Window) (held []sdk.Span, _ error) {
 	streams := make([]sdk.Stream, len(ws))
 	for i, w := range ws {
 		streams[i] = w.Stream
 	}
 	got, err := st.lane(ctx, q, sdk.LaneRaw, streams)
-	held := make([][]coverage.Interval, len(ws))
-	for i, w := range ws {
+	for _, w := range ws {
 		if c := got[w.Stream]; c != nil {
-			held[i] = c.Set.HeldWithin(coverage.Interval{From: w.From, Next: w.Next})
+			for _, i := range c.Set.HeldWithin(coverage.Interval{From: w.From, Next: w.Next}) {
+				held = append(held, sdk.Span{Stream: w.Stream, From: i.From, Next: i.Next})
+			}
 		}
 	}
 	return held, err

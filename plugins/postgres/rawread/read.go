@@ -2,93 +2,87 @@ package rawread
 
 import (
 	"context"
-	"fmt"
+	"errors"
+	"slices"
 
-	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5"
 
 	"github.com/twg-io/twg/sdk"
-	"github.com/twg-io/twg/sdk/coverage"
 	"github.com/twg-io/twg/sdk/frame"
 	"github.com/twg-io/twg/sdk/sinkkit"
 )
 
-// page is how many rows one statement asks for. What they hold is not kept: a
-// frame is cut, and handed on, as soon as it is full.
-const page = 8192
+// maxSpans is how many spans one statement asks for. Their rows need no bound: a frame
+// is handed on as soon as it is full, and the server waits meanwhile.
+const maxSpans = 1024
 
-// ByKey makes the transaction's queries walk along the key, however little the
-// server knows of the table: sorting would read a whole window for each page.
-const ByKey = "set local enable_sort = off; set local enable_bitmapscan = off; set local enable_seqscan = off"
+// Read gives batches whose spans join and make up the given ones, in their order. It
+// needs a transaction with ByKey, and the table's name quoted. A batch is valid until
+// give returns. After an error the connection may be closed.
+func Read(ctx context.Context, conn *pgx.Conn, table string, spans []sdk.Span, give func(*sdk.Batch) error) error {
+	for some := range slices.Chunk(spans, maxSpans) {
+		r := &reader{spans: some, give: give}
+		if err := r.read(ctx, conn, table); err != nil {
+			return err
+		}
+	}
+	return nil
+}
 
-// Reader reads one stream's rows through one connection, in the transaction
-// that is open there. It is not safe for concurrent use, and reuses its memory
-// for every batch.
-type Reader struct {
-	conn   *pgconn.PgConn
-	sql    string
-	stream sdk.Stream
-	prefix uint16
+// reader frames the rows of one statement.
+type reader struct {
+	spans []sdk.Span
+	give  func(*sdk.Batch) error
+	done  int // spans[done] is being read
 
 	framer *sinkkit.Framer
+	prefix uint16
 	at     int64 // behind the last row
 	rec    frame.Record
 }
 
-// New returns a reader of a table, which is quoted.
-func New(conn *pgconn.PgConn, table string, stream sdk.Stream, framer *sinkkit.Framer) *Reader {
-	return &Reader{conn: conn, stream: stream, prefix: Prefix(stream), framer: framer,
-		sql: "select " + columns + " from " + table + ` where "_twg_record_id" between $1 and $2 and "cluster" = $3 and "topic" = $4 and "incarnation" = $5 and "partition" = $6` +
-			fmt.Sprintf(` order by "_twg_record_id" limit %d`, page)}
-}
-
-// Read gives batches whose spans join and make up i, with the rows that are in it.
-func (r *Reader) Read(ctx context.Context, i coverage.Interval) error {
-	r.at = i.From
-	err := r.framer.Begin(i.From)
-	for n := page; n == page && err == nil; {
-		n, err = r.page(ctx, coverage.Interval{From: r.at, Next: i.Next})
-	}
-	if err != nil {
+func (r *reader) read(ctx context.Context, conn *pgx.Conn, table string) error {
+	if err := r.begin(); err != nil {
 		return err
 	}
-	r.framer.End(i.Next)
-	return r.framer.Flush()
+	if err := query(ctx, conn, table, r.spans, r.row); err != nil {
+		return err
+	}
+	return r.advance(len(r.spans))
 }
 
-// page reads the first rows of i and returns how many there were.
-func (r *Reader) page(ctx context.Context, i coverage.Interval) (n int, err error) {
-	if i.Empty() {
-		return 0, nil
+func (r *reader) begin() error {
+	s := r.spans[r.done]
+	if r.done == 0 || s.Stream != r.spans[r.done-1].Stream {
+		r.framer, r.prefix = sinkkit.NewFramer(s.Stream, sdk.DefaultLimits, r.give), Prefix(s.Stream)
 	}
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	first, last := First(r.prefix, i.From), Last(r.prefix, i.Next-1)
-	args := [][]byte{first[:], last[:], []byte(r.stream.Cluster), []byte(r.stream.Topic), []byte(r.stream.Incarnation), be.AppendUint32(nil, uint32(r.stream.Partition))}
-	types := []uint32{2950, 2950, 25, 25, 25, 23} // uuid, text, int4
-	rows := r.conn.ExecParams(ctx, r.sql, args, types, inBinary(len(args)), inBinary(numColumns))
-	for rows.NextRow() {
-		if err = r.row(rows.Values()); err != nil {
-			cancel() // closes the connection; else Close would read the rest of the page
-			break
+	r.at = s.From
+	return r.framer.Begin(s.From)
+}
+
+// advance ends the spans before the given one, also those without rows.
+func (r *reader) advance(span int) (err error) {
+	for r.done < span && err == nil {
+		r.framer.End(r.spans[r.done].Next)
+		r.done++
+		if err = r.framer.Flush(); err == nil && r.done < len(r.spans) {
+			err = r.begin()
 		}
-		n++
 	}
-	_, cerr := rows.Close()
-	if err == nil {
-		err = cerr
-	}
-	return n, err
+	return err
 }
 
-func inBinary(n int) []int16 {
-	out := make([]int16, n)
-	for i := range out {
-		out[i] = 1
+func (r *reader) row(span int, cols [][]byte) error {
+	if span < r.done || span >= len(r.spans) {
+		return errors.New("the server sent rows out of order")
 	}
-	return out
+	if err := r.advance(span); err != nil {
+		return err
+	}
+	return r.add(cols)
 }
 
-func (r *Reader) row(cols [][]byte) error {
+func (r *reader) add(cols [][]byte) error {
 	id, err := decode(cols, &r.rec)
 	if err != nil {
 		return err

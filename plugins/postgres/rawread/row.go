@@ -41,7 +41,7 @@ func decodeHeaders(b []byte, out []frame.Header) ([]frame.Header, error) {
 	if b == nil {
 		return out, nil
 	}
-	d := reader{b: b}
+	d := fields{b: b}
 	dims, _, typ := d.u32(), d.u32(), d.u32()
 	if dims == 0 && !d.bad && typ == oidBytea {
 		return out, nil
@@ -63,13 +63,13 @@ func decodeHeaders(b []byte, out []frame.Header) ([]frame.Header, error) {
 	return out, nil
 }
 
-// reader takes fields off b; bad: there was less than that.
-type reader struct {
+// fields are taken off b; bad: there was less than that.
+type fields struct {
 	b   []byte
 	bad bool
 }
 
-func (d *reader) u32() uint32 {
+func (d *fields) u32() uint32 {
 	if len(d.b) < 4 {
 		d.bad = true
 		return 0
@@ -80,7 +80,7 @@ func (d *reader) u32() uint32 {
 }
 
 // field is a length and the bytes; nil: null.
-func (d *reader) field() []byte {
+func (d *fields) field() []byte {
 	n := d.u32()
 	if n == null || d.bad {
 		return nil

@@ -13,8 +13,6 @@ import (
 	"github.com/twg-io/twg/plugins/postgres/rawread"
 	"github.com/twg-io/twg/plugins/postgres/rawtable"
 	"github.com/twg-io/twg/sdk"
-	"github.com/twg-io/twg/sdk/coverage"
-	"github.com/twg-io/twg/sdk/sinkkit"
 )
 
 // spare keeps one connection for the next replay.
@@ -77,34 +75,17 @@ func (o *opened) replay(ctx context.Context, stall time.Duration, ws []sdk.Windo
 	if err := o.table.CheckAllRows(ctx, o.conn, rawtable.Select); err != nil {
 		return nil, err
 	}
-	snapshot := pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly}
-	err := pgx.BeginTxFunc(ctx, o.conn, snapshot, func(tx pgx.Tx) error {
-		held, err := o.store.HeldWithin(ctx, tx, ws)
-		if err == nil {
-			_, err = tx.Exec(ctx, rawread.ByKey+limitStall(stall), pgx.QueryExecModeSimpleProtocol)
+	snapshot := pgx.TxOptions{BeginQuery: "begin isolation level repeatable read read only; " + rawread.ByKey + limitStall(stall)}
+	err := pgx.BeginTxFunc(ctx, o.conn, snapshot, func(tx pgx.Tx) (err error) {
+		if read, err = o.store.HeldWithin(ctx, tx, ws); err != nil {
+			return err
 		}
-		for i := 0; i < len(ws) && err == nil; i++ {
-			var spans []sdk.Span
-			spans, err = o.read(ctx, ws[i].Stream, held[i], f)
-			read = append(read, spans...)
-		}
-		return err
+		return rawread.Read(ctx, o.conn, o.table.SQL(), read, func(b *sdk.Batch) error {
+			faultpoint.Hit("replay")
+			return f(b)
+		})
 	})
 	return read, err
-}
-
-func (o *opened) read(ctx context.Context, s sdk.Stream, held []coverage.Interval, f func(*sdk.Batch) error) ([]sdk.Span, error) {
-	framer := sinkkit.NewFramer(s, sdk.DefaultLimits, func(b *sdk.Batch) error {
-		faultpoint.Hit("replay")
-		return f(b)
-	})
-	r := rawread.New(o.conn.PgConn(), o.table.SQL(), s, framer)
-	for _, h := range held {
-		if err := r.Read(ctx, h); err != nil {
-			return nil, err
-		}
-	}
-	return framer.Given(), nil
 }
 
 // limitStall lets the server end a replay whose reader takes nothing: its

@@ -37,7 +37,7 @@ func (s *session) fill(stream sdk.Stream, e sdk.Epoch, n int64, size int) {
 	}
 }
 
-// Streams whose ids begin alike, at the same positions, over many pages.
+// Streams whose ids begin alike, at the same positions, over many frames.
 func TestReplayOfOneOfTwoStreamsWithOnePrefix(t *testing.T) {
 	t.Parallel()
 	one, two := sdk.Stream{Topic: "collide"}, sdk.Stream{Topic: "collide", Partition: 1}
