@@ -34,7 +34,7 @@ func (d *Dialer) Extra(ctx context.Context, leave int) (*pgx.Conn, error) {
 
 func leavesFree(ctx context.Context, conn *pgx.Conn, leave int) error {
 	var free int
-	err := conn.QueryRow(ctx, freeSQL).Scan(&free)
+	err := conn.QueryRow(ctx, freeSQL, pgx.QueryExecModeExec).Scan(&free)
 	if err == nil && free < leave {
 		return fmt.Errorf("only %d connections are free", free)
 	}

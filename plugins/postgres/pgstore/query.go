@@ -16,6 +16,9 @@ type querier interface {
 	SendBatch(ctx context.Context, b *pgx.Batch) pgx.BatchResults
 }
 
+// unprepared, as the first argument, saves a round trip for a query that a connection runs once.
+const unprepared = pgx.QueryExecModeExec
+
 // keyedBatch begins a batch whose statements find their rows by index, as do the later
 // ones of its transaction. The server keeps a plan while the tables grow, and one made for
 // a few streams would read all of thousands for each. JIT is off because the scans that

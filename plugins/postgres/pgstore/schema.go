@@ -129,13 +129,10 @@ const ddlLock = 0x74776764646c
 // transaction.
 func Alone(ctx context.Context, conn *pgx.Conn, f func(pgx.Tx) error) error {
 	return inTx(ctx, conn, func(tx pgx.Tx) error {
-		if _, err := tx.Exec(ctx, "select pg_advisory_xact_lock($1)", int64(ddlLock)); err != nil {
-			return err
-		}
 		// What others have made since the transaction began, the server process hears
 		// of when it locks a table, and not while it waits for an advisory lock: it may
 		// still believe that there is no such schema.
-		if _, err := tx.Exec(ctx, "select from pg_catalog.pg_namespace limit 0"); err != nil {
+		if _, err := tx.Exec(ctx, fmt.Sprintf("select pg_advisory_xact_lock(%d); select from pg_catalog.pg_namespace limit 0", int64(ddlLock))); err != nil {
 			return err
 		}
 		return f(tx)

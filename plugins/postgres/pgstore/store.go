@@ -89,6 +89,9 @@ func findSQL(l lock) string {
 
 // ensure makes the rows of streams that have none.
 func (st *Store) ensure(ctx context.Context, q querier, streams []sdk.Stream) error {
+	if len(streams) == 0 {
+		return nil
+	}
 	for _, s := range streams {
 		if err := copyrow.Check(s); err != nil {
 			return sdk.Errorf(sdk.KindFatal, "", "stream %s: %w", s, err)

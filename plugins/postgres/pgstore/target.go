@@ -13,7 +13,7 @@ func (st *Store) checkTarget(ctx context.Context, tx pgx.Tx) error {
 	var oid uint32
 	var file int64
 	known := true
-	err := tx.QueryRow(ctx, "select table_oid, file from "+st.t.targets+" where target = $1 for update", st.target).Scan(&oid, &file)
+	err := tx.QueryRow(ctx, "select table_oid, file from "+st.t.targets+" where target = $1 for update", unprepared, st.target).Scan(&oid, &file)
 	switch {
 	case err == pgx.ErrNoRows:
 		known = false
@@ -23,7 +23,7 @@ func (st *Store) checkTarget(ctx context.Context, tx pgx.Tx) error {
 		return nil
 	}
 	var holds, empty bool
-	err = tx.QueryRow(ctx, "select exists (select from "+st.t.coverage+" c join "+st.t.streams+" s on s.id = c.stream where s.target = $1 and c.lane = 'raw' and c.reason = '' and c.next_position > s.raw_floor), not exists (select from "+st.table.SQL+")", st.target).
+	err = tx.QueryRow(ctx, "select exists (select from "+st.t.coverage+" c join "+st.t.streams+" s on s.id = c.stream where s.target = $1 and c.lane = 'raw' and c.reason = '' and c.next_position > s.raw_floor), not exists (select from "+st.table.SQL+")", unprepared, st.target).
 		Scan(&holds, &empty)
 	if err != nil {
 		return err

@@ -20,7 +20,7 @@ import (
 func (st *Store) openTyped(ctx context.Context, tx pgx.Tx) error {
 	var raw bool
 	err := tx.QueryRow(ctx, st.t.expand(`select exists (select from {targets} t join {streams} s using (target)
-		join {coverage} c on c.stream = s.id where target = $1 and c.reason = '')`), st.target).Scan(&raw)
+		join {coverage} c on c.stream = s.id where target = $1 and c.reason = '')`), unprepared, st.target).Scan(&raw)
 	if err != nil {
 		return err
 	}

@@ -49,7 +49,7 @@ func (st *Store) upgrade(ctx context.Context, conn *pgx.Conn) error {
 // create one even if it exists.
 func (st *Store) makeSchema(ctx context.Context, q querier) error {
 	var exists bool
-	if err := q.QueryRow(ctx, "select to_regnamespace($1) is not null", st.t.schema).Scan(&exists); err != nil || exists {
+	if err := q.QueryRow(ctx, "select to_regnamespace($1) is not null", unprepared, st.t.schema).Scan(&exists); err != nil || exists {
 		return err
 	}
 	if _, err := q.Exec(ctx, "create schema "+st.t.schema); err != nil {
@@ -63,11 +63,11 @@ func (st *Store) makeSchema(ctx context.Context, q querier) error {
 func (st *Store) version(ctx context.Context, q querier) (version int, err error) {
 	var two, three bool
 	err = q.QueryRow(ctx, "select (select bool_and(to_regclass(x) is not null) from unnest($1::text[]) x), (select bool_and(to_regclass(x) is not null) from unnest($2::text[]) x)",
-		[]string{st.t.layout, st.t.targets, st.t.streams, st.t.coverage, st.t.cursors, st.t.backends}, []string{st.t.floors, st.t.windows}).Scan(&two, &three)
+		unprepared, []string{st.t.layout, st.t.targets, st.t.streams, st.t.coverage, st.t.cursors, st.t.backends}, []string{st.t.floors, st.t.windows}).Scan(&two, &three)
 	if err != nil || !two {
 		return 0, err
 	}
-	if err := q.QueryRow(ctx, "select coalesce(max(version), 0) from "+st.t.layout).Scan(&version); err != nil {
+	if err := q.QueryRow(ctx, "select coalesce(max(version), 0) from "+st.t.layout, unprepared).Scan(&version); err != nil {
 		return 0, err
 	}
 	if version == 0 { // the tables are there, and nothing says what they are
@@ -83,7 +83,7 @@ func (st *Store) check(ctx context.Context, q querier) error {
 	var version int
 	var logged bool
 	err := q.QueryRow(ctx, "select (select coalesce(max(version), 0) from "+st.t.layout+"), (select bool_and(relpersistence = 'p') from pg_class where oid = any($1::text[]::regclass[]))",
-		[]string{st.t.targets, st.t.streams, st.t.coverage, st.t.cursors, st.t.floors, st.t.windows}).Scan(&version, &logged)
+		unprepared, []string{st.t.targets, st.t.streams, st.t.coverage, st.t.cursors, st.t.floors, st.t.windows}).Scan(&version, &logged)
 	switch {
 	case err != nil:
 		return err

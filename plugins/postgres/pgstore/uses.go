@@ -23,7 +23,7 @@ func (st *Store) uses() string { return st.t.schema + ".typed_tables" }
 
 func (st *Store) makeUses(ctx context.Context, q querier) error {
 	var exists bool
-	if err := q.QueryRow(ctx, "select to_regclass($1) is not null", st.uses()).Scan(&exists); err != nil || exists {
+	if err := q.QueryRow(ctx, "select to_regclass($1) is not null", unprepared, st.uses()).Scan(&exists); err != nil || exists {
 		return err
 	}
 	sql := "create table " + st.uses() + " (target text, topic text, contract text, schema text not null, tables text[] not null, primary key (target, topic, contract));"

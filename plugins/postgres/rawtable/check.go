@@ -19,48 +19,49 @@ var types = map[string]string{
 // describe checks a table: it is a permanent one, with the raw columns, and
 // with a key on the record id that on conflict can use.
 func describe(ctx context.Context, conn *pgx.Conn, oid uint32) (*Table, error) {
-	t := &Table{OID: oid, name: make(pgx.Identifier, 2)}
-	var kind, persistence string
-	err := conn.QueryRow(ctx, "select n.nspname, c.relname, c.relkind::text, c.relpersistence::text, coalesce(pg_relation_filenode(c.oid)::bigint, (select sum(pg_relation_filenode(relid)::bigint)::bigint from pg_partition_tree(c.oid)), 0), row_security_active(c.oid) from pg_class c join pg_namespace n on n.oid = c.relnamespace where c.oid = $1", oid).
-		Scan(&t.name[0], &t.name[1], &kind, &persistence, &t.File, &t.RowSecurity)
-	if err != nil {
-		return nil, err
-	}
-	t.sql = t.name.Sanitize()
-	switch {
-	case kind != "r" && kind != "p":
-		return nil, sdk.Errorf(sdk.KindFatal, "", "it is not a table (pg_class.relkind %q)", kind)
-	case persistence == "t":
-		return nil, sdk.Errorf(sdk.KindFatal, "", "it is temporary: its rows end with the connection")
-	}
-	if err := CheckWritable(ctx, conn, oid, Insert, Select); err != nil {
-		return nil, err
-	}
-	for _, f := range []func(context.Context, *pgx.Conn, uint32) error{checkColumns, checkKey} {
-		if err := f(ctx, conn, oid); err != nil {
-			return nil, err
-		}
-	}
-	return t, nil
+	t, b := &Table{OID: oid, name: make(pgx.Identifier, 2)}, &pgx.Batch{}
+	b.Queue(relationSQL, oid).QueryRow(t.readRelation)
+	queueWritable(b, oid, Insert, Select)
+	b.Queue(columnsSQL, oid).Query(checkColumns)
+	b.Queue(keySQL, oid).QueryRow(checkKey)
+	return t, conn.SendBatch(ctx, b).Close()
 }
 
-// checkLogged looks at the table and all its partitions.
-func checkLogged(ctx context.Context, conn *pgx.Conn, oid uint32) error {
+const relationSQL = `select n.nspname, c.relname, c.relkind::text, c.relpersistence::text,
+	coalesce(pg_relation_filenode(c.oid)::bigint, (select sum(pg_relation_filenode(relid)::bigint)::bigint from pg_partition_tree(c.oid)), 0),
+	row_security_active(c.oid) from pg_class c join pg_namespace n on n.oid = c.relnamespace where c.oid = $1`
+
+func (t *Table) readRelation(row pgx.Row) error {
+	var kind, persistence string
+	switch err := row.Scan(&t.name[0], &t.name[1], &kind, &persistence, &t.File, &t.RowSecurity); {
+	case err != nil:
+		return err
+	case kind != "r" && kind != "p":
+		return sdk.Errorf(sdk.KindFatal, "", "it is not a table (pg_class.relkind %q)", kind)
+	case persistence == "t":
+		return sdk.Errorf(sdk.KindFatal, "", "it is temporary: its rows end with the connection")
+	}
+	t.sql = t.name.Sanitize()
+	return nil
+}
+
+// unloggedSQL looks at the table and all its partitions.
+const unloggedSQL = `select coalesce(array_agg(c.oid::regclass::text), '{}') from pg_class c
+	where c.relpersistence <> 'p' and c.oid = any(array(select relid::oid from pg_partition_tree($1::oid)) || $1::oid)`
+
+func checkLogged(row pgx.Row) error {
 	var unlogged []string
-	err := conn.QueryRow(ctx, `select coalesce(array_agg(c.oid::regclass::text), '{}') from pg_class c
-		where c.relpersistence <> 'p' and (c.oid = $1 or c.oid in (select relid from pg_partition_tree($1::oid::regclass)))`, oid).Scan(&unlogged)
+	err := row.Scan(&unlogged)
 	if err == nil && len(unlogged) > 0 {
 		err = sdk.Errorf(sdk.KindFatal, "", "%s is unlogged: a crash of the server empties it; alter table %s set logged", unlogged[0], unlogged[0])
 	}
 	return err
 }
 
-func checkColumns(ctx context.Context, conn *pgx.Conn, oid uint32) error {
-	rows, err := conn.Query(ctx, `select attname::text, format_type(atttypid, null), attnotnull and not atthasdef and attidentity = '' and attgenerated = ''
-		from pg_attribute where attrelid = $1 and attnum > 0 and not attisdropped`, oid)
-	if err != nil {
-		return err
-	}
+const columnsSQL = `select attname::text, format_type(atttypid, null), attnotnull and not atthasdef and attidentity = '' and attgenerated = ''
+	from pg_attribute where attrelid = $1 and attnum > 0 and not attisdropped`
+
+func checkColumns(rows pgx.Rows) error {
 	type column struct {
 		Name, Type string
 		Must       bool
@@ -95,12 +96,14 @@ func checkColumns(ctx context.Context, conn *pgx.Conn, oid uint32) error {
 	return nil
 }
 
-func checkKey(ctx context.Context, conn *pgx.Conn, oid uint32) error {
+const keySQL = `select exists (select from pg_index i
+	join pg_attribute a on a.attrelid = i.indrelid and a.attnum = i.indkey[0]
+	where i.indrelid = $1 and i.indnkeyatts = 1 and a.attname = '_twg_record_id'
+		and i.indisunique and i.indimmediate and i.indisvalid and i.indpred is null)`
+
+func checkKey(row pgx.Row) error {
 	var ok bool
-	err := conn.QueryRow(ctx, `select exists (select from pg_index i
-		join pg_attribute a on a.attrelid = i.indrelid and a.attnum = i.indkey[0]
-		where i.indrelid = $1 and i.indnkeyatts = 1 and a.attname = '_twg_record_id'
-			and i.indisunique and i.indimmediate and i.indisvalid and i.indpred is null)`, oid).Scan(&ok)
+	err := row.Scan(&ok)
 	if err == nil && !ok {
 		err = sdk.Errorf(sdk.KindFatal, "", "it has no primary key or unique index on _twg_record_id alone that is valid and not deferrable: rows that come again would be there twice")
 	}

@@ -32,41 +32,49 @@ const reachSQL = `with p as (select polpermissive as permits, pg_get_expr(polqua
 		$1::oid::regclass::text, quote_ident(current_user)
 	from row_security_active($1::oid) active`
 
-func reachOf(ctx context.Context, conn *pgx.Conn, oid uint32, c Command) (r reach, err error) {
-	err = conn.QueryRow(ctx, reachSQL, oid, c.polcmd).Scan(&r.some, &r.all, &r.table, &r.role)
-	return r, err
+func queueReach(b *pgx.Batch, oid uint32, c Command, judge func(reach) error) {
+	b.Queue(reachSQL, oid, c.polcmd).QueryRow(func(row pgx.Row) error {
+		var r reach
+		if err := row.Scan(&r.some, &r.all, &r.table, &r.role); err != nil {
+			return err
+		}
+		return judge(r)
+	})
 }
 
-func (r reach) refuse(problem string) error {
+func (r reach) refuseUnless(enough bool, problem string) error {
+	if enough {
+		return nil
+	}
 	return sdk.Errorf(sdk.KindFatal, "", "row-level security on %[1]s %[3]s. Give the role BYPASSRLS, or keep restrictive policies off it and run: create policy twg on %[1]s to %[2]s using (true)", r.table, r.role, problem)
 }
 
 // CheckWritable refuses a table, raw or not, that a crash would empty or whose
 // policies leave no row to one of the commands.
 func CheckWritable(ctx context.Context, conn *pgx.Conn, oid uint32, commands ...Command) error {
-	if err := checkLogged(ctx, conn, oid); err != nil {
-		return err
-	}
+	b := &pgx.Batch{}
+	queueWritable(b, oid, commands...)
+	return conn.SendBatch(ctx, b).Close()
+}
+
+func queueWritable(b *pgx.Batch, oid uint32, commands ...Command) {
+	b.Queue(unloggedSQL, oid).QueryRow(checkLogged)
 	for _, c := range commands {
-		if r, err := reachOf(ctx, conn, oid, c); err != nil {
-			return err
-		} else if !r.some {
-			return r.refuse("has no policy that lets the role " + c.name)
-		}
+		queueReach(b, oid, c, func(r reach) error {
+			return r.refuseUnless(r.some, "has no policy that lets the role "+c.name)
+		})
 	}
-	return nil
 }
 
 // CheckAllRows makes sure that no policy can hide rows from the commands. A
 // replay would take hidden rows for positions without a record, and a prune
 // would leave them behind.
 func (t *Table) CheckAllRows(ctx context.Context, conn *pgx.Conn, commands ...Command) error {
+	b := &pgx.Batch{}
 	for _, c := range commands {
-		if r, err := reachOf(ctx, conn, t.OID, c); err != nil {
-			return err
-		} else if !r.all {
-			return r.refuse("may hide rows that the role has to " + c.name)
-		}
+		queueReach(b, t.OID, c, func(r reach) error {
+			return r.refuseUnless(r.all, "may hide rows that the role has to "+c.name)
+		})
 	}
-	return nil
+	return conn.SendBatch(ctx, b).Close()
 }

@@ -86,7 +86,7 @@ func Open(ctx context.Context, conn *pgx.Conn, name pgx.Identifier, create bool)
 
 // lookup returns 0 if there is no such table.
 func lookup(ctx context.Context, conn *pgx.Conn, name pgx.Identifier) (oid uint32, err error) {
-	err = conn.QueryRow(ctx, "select coalesce(to_regclass($1)::oid, 0::oid)", name.Sanitize()).Scan(&oid)
+	err = conn.QueryRow(ctx, "select coalesce(to_regclass($1)::oid, 0::oid)", pgx.QueryExecModeExec, name.Sanitize()).Scan(&oid)
 	return oid, err
 }
 
