@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgproto3"
@@ -33,6 +34,8 @@ type proxy struct {
 	errorCode string
 	cuts      int
 	thaw      chan struct{}
+	// trips counts the round trips of all connections but those that only diagnose a wait.
+	trips atomic.Int64
 }
 
 func newProxy(t *testing.T, server string) *proxy {
@@ -117,6 +120,7 @@ func (p *proxy) toServer(client, server net.Conn) {
 func (p *proxy) toClient(client, server net.Conn) {
 	defer client.Close()
 	var head [5]byte
+	var works bool
 	for {
 		if _, err := io.ReadFull(server, head[:]); err != nil {
 			return
@@ -129,6 +133,9 @@ func (p *proxy) toClient(client, server net.Conn) {
 			client.Close()
 			server.Close()
 			return
+		}
+		if works = works || head[0] == 'C' && string(body) == "SET\x00"; works && head[0] == 'Z' {
+			p.trips.Add(1)
 		}
 		if _, err := client.Write(p.forge(append(head[:], body...))); err != nil {
 			return

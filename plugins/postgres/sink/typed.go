@@ -48,6 +48,15 @@ func (c *config) capabilities() sdk.Capabilities {
 	return caps
 }
 
+// forSession lets the connections of one session share what they know of its tables.
+func (c *config) forSession() *config {
+	out := *c
+	if c.typed != nil {
+		out.typed = c.typed.Sharing()
+	}
+	return &out
+}
+
 // prepareTyped opens the store. The tables are left to the connections that write.
 func (c *config) prepareTyped(ctx context.Context, o *opened) (err error) {
 	cfg := *c.typed

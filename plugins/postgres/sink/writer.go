@@ -20,6 +20,7 @@ type writer struct {
 func newWriter(ctx context.Context, cfg *config, ses sdk.Session) (*writer, error) {
 	limits := sinkkit.Limits{Rows: int64(cfg.set.MaxTxRows), Bytes: int64(cfg.set.MaxTxBytes), Age: cfg.set.Linger}
 	w := &writer{Batcher: sinkkit.NewBatcher(ses, limits, sinkkit.EpochFitsRole, checkName), token: pgstore.NewSession()}
+	cfg = cfg.forSession()
 	workers, err := w.connect(ctx, cfg, max(cfg.set.Connections, 1))
 	switch {
 	case err != nil:

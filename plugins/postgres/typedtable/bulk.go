@@ -15,35 +15,61 @@ const stageFrom = 64
 // maxStages bounds a table's staging tables in one transaction, since each holds locks.
 const maxStages = 4
 
-// bulk writes the rows of one table, and fails if it refuses any.
-func (w *Writer) bulk(ctx context.Context, t *target, rows []row) error {
-	switch {
-	case t.takesCopy():
-		return w.copy(ctx, t, fmt.Sprintf("copy %s (%s) from stdin (format binary)", t.name, list(t.written(), field.quoted)), rows)
-	case t.upsert:
-		return w.upsert(ctx, t, rows)
-	case len(rows) < stageFrom:
-		return w.sendAll(ctx, rows)
-	}
-	return w.copy(ctx, t, w.stageSQL(t, rows), rows)
+// bulk writes a transaction table by table, and fails if one refuses any row.
+type bulk struct {
+	w      *Writer
+	tables int
+	// singles are rows still to be sent one by one. They wait for those of the next
+	// tables, so that a trickle into many does not cost a round trip for each.
+	singles []row
 }
 
+func (b *bulk) write(ctx context.Context, t *target, rows []row) error {
+	switch {
+	case t.upsert:
+		return b.upsert(ctx, t, rows)
+	case len(rows) < stageFrom && !b.copiesFew(t):
+		b.singles = append(b.singles, rows...)
+		return nil
+	case t.takesCopy():
+		return b.copy(ctx, t, fmt.Sprintf("copy %s (%s) from stdin (format binary)", t.name, list(t.written(), field.quoted)), rows)
+	}
+	return b.copy(ctx, t, b.w.stageSQL(t, rows), rows)
+}
+
+// copiesFew reports that even a few rows go by COPY: singles take two round trips, and
+// rules and triggers can tell the difference.
+func (b *bulk) copiesFew(t *target) bool { return t.takesCopy() && (b.tables <= 2 || t.rel.reacts) }
+
 // upsert writes each key's first row, then its second, and so on while that pays.
-func (w *Writer) upsert(ctx context.Context, t *target, rows []row) error {
+func (b *bulk) upsert(ctx context.Context, t *target, rows []row) error {
 	for range maxStages {
 		first, rest, err := t.fold(rows)
 		if err != nil {
 			return err
 		}
 		if len(first) < stageFrom {
-			return w.sendAll(ctx, slices.Concat(first, rest))
+			rows = slices.Concat(first, rest)
+			break
 		}
-		if err := w.copy(ctx, t, w.stageSQL(t, first), first); err != nil {
+		if err := b.copy(ctx, t, b.w.stageSQL(t, first), first); err != nil {
 			return err
 		}
 		rows = rest
 	}
-	return w.sendAll(ctx, rows)
+	b.singles = append(b.singles, rows...)
+	return nil
+}
+
+// copy sends the singles first: its rows may refer to them.
+func (b *bulk) copy(ctx context.Context, t *target, sql string, rows []row) error {
+	if len(b.singles) > 0 {
+		if err := b.w.sendAll(ctx, b.singles); err != nil {
+			return err
+		}
+		b.singles = nil
+	}
+	return b.w.copy(ctx, t, sql, rows)
 }
 
 func (t *target) takesCopy() bool {

@@ -2,7 +2,6 @@ package typedtable
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -20,7 +19,9 @@ type relation struct {
 	// triggered says that a trigger may fill in columns before a row is inserted.
 	triggered bool
 	// mayDrop says that a trigger may skip a row.
-	mayDrop   bool
+	mayDrop bool
+	// reacts says that the table has rules or triggers, those of foreign keys included.
+	reacts    bool
 	signature string
 	columns   []column
 }
@@ -64,25 +65,32 @@ func (r *relation) pinSQL(name string) string {
 		name, signatureSQL, r.signature, wordAltered, pgstore.Literal(name))
 }
 
+const relationSQL = `select c.oid, c.relkind in ('r', 'p'), row_security_active(c.oid), c.relhasrules or c.relhastriggers,
+	exists (select from pg_trigger where tgrelid = c.oid and tgtype & 7 = 7), ` + mayDropSQL + `, ` + signatureSQL + ` from pg_class c where c.oid = to_regclass($1)`
+
 // describe returns nil if there is no such table. The signature is read first, so a
 // change that comes in between makes it stale.
 func describe(ctx context.Context, conn *pgx.Conn, name string) (*relation, error) {
-	r := &relation{}
-	err := conn.QueryRow(ctx, `select c.oid, c.relkind in ('r', 'p'), row_security_active(c.oid),
-		exists (select from pg_trigger where tgrelid = c.oid and tgtype & 7 = 7), `+mayDropSQL+`, `+signatureSQL+` from pg_class c where c.oid = to_regclass($1)`, name).
-		Scan(&r.oid, &r.isTable, &r.rowSecurity, &r.triggered, &r.mayDrop, &r.signature)
-	if errors.Is(err, pgx.ErrNoRows) {
-		return nil, nil
-	} else if err != nil {
+	r, b := &relation{}, &pgx.Batch{}
+	b.Queue(relationSQL, name).Query(r.read)
+	b.Queue(columnsSQL, name).Query(r.readColumns)
+	if err := conn.SendBatch(ctx, b).Close(); err != nil || r.oid == 0 {
 		return nil, err
 	}
-	return r, r.readColumns(ctx, conn)
+	return r, nil
+}
+
+func (r *relation) read(rows pgx.Rows) error {
+	if !rows.Next() {
+		return rows.Err()
+	}
+	return rows.Scan(&r.oid, &r.isTable, &r.rowSecurity, &r.reacts, &r.triggered, &r.mayDrop, &r.signature)
 }
 
 // columnsSQL follows domains to their base types and arrays to their elements. It
 // has a row for each column, followed by one for its elements.
 const columnsSQL = `with recursive walk (attnum, depth, type, modifier) as (
-		select attnum, 0, atttypid, atttypmod from pg_attribute where attrelid = $1 and attnum > 0 and not attisdropped
+		select attnum, 0, atttypid, atttypmod from pg_attribute where attrelid = to_regclass($1) and attnum > 0 and not attisdropped
 		union all
 		select attnum, depth + (typtype <> 'd')::integer, case typtype when 'd' then typbasetype else typelem end, greatest(modifier, typtypmod)
 		from walk join pg_type t on t.oid = type where typtype = 'd' or typcategory = 'A' and depth = 0)
@@ -91,16 +99,12 @@ const columnsSQL = `with recursive walk (attnum, depth, type, modifier) as (
 		coalesce((select not collisdeterministic from pg_collation where oid = attcollation), false),
 		type, format_type(type, -1), modifier, typcategory::text, typelem
 	from walk join pg_type t on t.oid = type join pg_attribute using (attnum)
-	where attrelid = $1 and typtype <> 'd' order by attnum, depth`
+	where attrelid = to_regclass($1) and typtype <> 'd' order by attnum, depth`
 
-func (r *relation) readColumns(ctx context.Context, conn *pgx.Conn) error {
-	rows, err := conn.Query(ctx, columnsSQL, r.oid)
-	if err != nil {
-		return err
-	}
+func (r *relation) readColumns(rows pgx.Rows) error {
 	var c column
 	var isElem bool
-	_, err = pgx.ForEachRow(rows, []any{&isElem, &c.name, &c.declared, &c.notNull, &c.hasDefault, &c.generated, &c.folded,
+	_, err := pgx.ForEachRow(rows, []any{&isElem, &c.name, &c.declared, &c.notNull, &c.hasDefault, &c.generated, &c.folded,
 		&c.typ.OID, &c.typ.Name, &c.typ.Modifier, &c.typ.Category, &c.typ.ElemOID}, func() error {
 		if isElem {
 			r.columns[len(r.columns)-1].typ.Elem = new(c.typ)

@@ -18,6 +18,8 @@ type Config struct {
 	Upsert    bool
 	// Create allows making a contract's table.
 	Create bool
+
+	examined *examined // set by Sharing
 }
 
 func (c Config) contract(name string) *sdk.Contract {

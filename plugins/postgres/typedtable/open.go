@@ -34,15 +34,22 @@ func (w *Writer) target(ctx context.Context, r route) (*target, error) {
 	if t.contract == nil {
 		return nil, sdk.Errorf(sdk.KindFatal, "", "the sink was not configured with %s", r)
 	}
-	err := pgstore.Alone(ctx, w.conn, func(pgx.Tx) error { return w.enter(ctx, r, t) })
+	opened, err := w.obtain(ctx, r, t)
 	if err != nil {
 		return nil, fmt.Errorf("open table %s: %w", t.name, err)
+	}
+	w.routes[r] = opened
+	return opened, nil
+}
+
+func (w *Writer) openAlone(ctx context.Context, r route, t *target) (*target, error) {
+	if err := pgstore.Alone(ctx, w.conn, func(pgx.Tx) error { return w.enter(ctx, r, t) }); err != nil {
+		return nil, err
 	}
 	if w.targets[t.name] == nil {
 		w.targets[t.name] = t
 	}
-	w.routes[r] = w.targets[t.name]
-	return w.routes[r], nil
+	return w.targets[t.name], nil
 }
 
 func (w *Writer) enter(ctx context.Context, r route, t *target) error {

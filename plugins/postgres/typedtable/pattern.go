@@ -41,7 +41,7 @@ func (p Pattern) Resolve(ctx context.Context, conn *pgx.Conn) (Pattern, error) {
 		return p, nil
 	}
 	err := conn.QueryRow(ctx, `select coalesce((select nspname from pg_class c join pg_namespace n on n.oid = relnamespace
-		where c.oid = to_regclass($1)), current_schema(), '')`, quote(p.Table)).Scan(&p.Schema)
+		where c.oid = to_regclass($1)), current_schema(), '')`, pgx.QueryExecModeExec, quote(p.Table)).Scan(&p.Schema)
 	if err == nil && p.Schema == "" {
 		err = sdk.Errorf(sdk.KindFatal, "", `the search path has no schema that the role may use; write table = "SCHEMA.%s"`, p.Table)
 	}

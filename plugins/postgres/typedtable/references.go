@@ -20,7 +20,7 @@ const referencesSQL = `select child.relname::text, parent.relname::text from pg_
 // Referencing names a table of the sink that has a foreign key to one of the sink's
 // tables, or is empty. Its rows need their parents in the same or an earlier transaction.
 func (w *Writer) Referencing(ctx context.Context) (table string, _ error) {
-	rows, err := w.conn.Query(ctx, referencesSQL, w.cfg.Pattern.Schema)
+	rows, err := w.conn.Query(ctx, referencesSQL, pgx.QueryExecModeExec, w.cfg.Pattern.Schema)
 	if err != nil {
 		return "", err
 	}

@@ -14,29 +14,35 @@ import (
 // maxWindow is how many statements of one row each are sent in one round trip.
 const maxWindow = 256
 
-func (w *Writer) prepare(ctx context.Context, t *target) (err error) {
-	source := t.parametersSQL()
-	if t.put, err = w.prepareOne(ctx, t, t.putSQL(source)); err != nil || !t.upsert {
-		return err
+// prepare also explains the statements, which checks their privileges without firing a
+// trigger. It adds the signature because a type's name may come to mean another type.
+func (w *Writer) prepare(ctx context.Context, t *target) error {
+	explained := &pgconn.Batch{}
+	for _, s := range t.statements() {
+		sql := s.sql + " -- " + t.rel.signature
+		prepared, err := w.conn.Prepare(ctx, sql, sql)
+		if err != nil {
+			return err
+		}
+		*s.name = prepared.Name
+		explained.ExecParams("explain "+sql, make([][]byte, len(prepared.ParamOIDs)), nil, nil, nil)
 	}
-	if t.patch, err = w.prepareOne(ctx, t, t.patchSQL(source)); err != nil {
-		return err
-	}
-	t.remove, err = w.prepareOne(ctx, t, t.removeSQL(source))
-	return err
+	return w.conn.PgConn().ExecBatch(ctx, explained).Close()
 }
 
-// prepareOne adds the signature because a type's name may come to mean another type.
-// Explaining the statement checks its privileges without firing a trigger.
-func (w *Writer) prepareOne(ctx context.Context, t *target, sql string) (name string, err error) {
-	sql += " -- " + t.rel.signature
-	statement, err := w.conn.Prepare(ctx, sql, sql)
-	if err != nil {
-		return "", err
+// rowStatement writes one row. name is where its target keeps it.
+type rowStatement struct {
+	name *string
+	sql  string
+}
+
+func (t *target) statements() []rowStatement {
+	source := t.parametersSQL()
+	put := rowStatement{&t.put, t.putSQL(source)}
+	if !t.upsert {
+		return []rowStatement{put}
 	}
-	nulls := make([][]byte, len(statement.ParamOIDs))
-	_, err = w.conn.PgConn().ExecParams(ctx, "explain "+sql, nulls, nil, nil, nil).Close()
-	return statement.Name, err
+	return []rowStatement{put, {&t.patch, t.patchSQL(source)}, {&t.remove, t.removeSQL(source)}}
 }
 
 func (r row) statement() string {

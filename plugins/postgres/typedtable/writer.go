@@ -1,6 +1,7 @@
 package typedtable
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"hash/crc32"
@@ -30,6 +31,7 @@ type Writer struct {
 // NewWriter returns a writer on conn, which stays the caller's. The pattern must
 // have been resolved.
 func NewWriter(cfg Config, conn *pgx.Conn, store *pgstore.Store) *Writer {
+	cfg.examined = cmp.Or(cfg.examined, &examined{})
 	return &Writer{cfg: cfg, conn: conn, store: store, routes: map[route]*target{}, targets: map[string]*target{}}
 }
 
@@ -37,6 +39,7 @@ func NewWriter(cfg Config, conn *pgx.Conn, store *pgstore.Store) *Writer {
 func (w *Writer) Forget() {
 	clear(w.routes)
 	clear(w.targets)
+	w.cfg.examined.targets.Clear()
 }
 
 // Way says how a transaction is written.
@@ -104,12 +107,13 @@ func (w *Writer) writeAll(ctx context.Context, k *work) error {
 	if slices.ContainsFunc(k.rows, row.mayCascade) {
 		return w.sendInOrder(ctx, k)
 	}
+	b := bulk{w: w, tables: len(k.targets)}
 	for _, t := range k.targets {
-		if err := w.bulk(ctx, t, k.rowsOf(t)); err != nil {
+		if err := b.write(ctx, t, k.rowsOf(t)); err != nil {
 			return err
 		}
 	}
-	return w.exec(ctx, "")
+	return w.sendAll(ctx, b.singles)
 }
 
 // finish writes the refused records first: they decide whether deletes are noted.
