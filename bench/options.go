@@ -43,6 +43,7 @@ var allCases = []benchCase{
 	{"kafka-parquet-zstd", "zstd", "zstd", parquetSink, ""},
 	{"kafka-postgres", "plain", "none", postgresSink, ""},
 	{"kafka-postgres-zstd", "zstd", "zstd", postgresSink, ""},
+	{distantRow, "plain", "none", postgresSink, distantRow},
 	{latencyRow, "plain", "none", postgresSink, latencyRow},
 	{growthRow, "plain", "none", postgresSink, growthRow},
 	{manyFilesRow, "plain", "none", postgresSink, manyFilesRow},

@@ -82,6 +82,8 @@ func (h *harness) measureScenario(ctx context.Context, c benchCase) (scenario, e
 		run, conclude = h.deadPair, concludeDead
 	case recoveryRow:
 		run, conclude = h.recoveryPair, concludeRecovery
+	case distantRow:
+		run, conclude = h.distantPair, concludeDistant
 	case latencyRow:
 		run, conclude = h.latencyPair, concludeLatency
 	case growthRow:

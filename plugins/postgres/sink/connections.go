@@ -12,6 +12,9 @@ import (
 )
 
 const (
+	// perCore is how many connections one of our cores keeps busy. A row costs the server
+	// twice what it costs twg, and a connection also waits for the network and the disk.
+	perCore = 2
 	// mostByDefault bounds the memory, and the share of a server, that nobody asked for.
 	mostByDefault = 4
 	// leftToOthers is how many connections must stay free. The store, replays and
@@ -24,7 +27,7 @@ var cores = runtime.GOMAXPROCS(0)
 
 // mostConnections is how many may write at once.
 func (s Settings) mostConnections() int {
-	return cmp.Or(s.Connections, min(cores, mostByDefault))
+	return cmp.Or(s.Connections, min(perCore*cores, mostByDefault))
 }
 
 // family is the same for topics whose rows may replace each other. Only those need one

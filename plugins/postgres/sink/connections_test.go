@@ -19,7 +19,7 @@ func TestConnectionsFollowPartitionsCoresAndRoom(t *testing.T) {
 		want       int64
 	}{
 		"one for each partition": {8, []int32{0, 1, 2}, "", "", 3},
-		"one for each core":      {2, []int32{0, 1, 2}, "", "", 2},
+		"two for each core":      {1, []int32{0, 1, 2}, "", "", 2},
 		"four at most":           {8, []int32{0, 1, 2, 3, 4, 5}, "", "", 4},
 		"one for each topic":     {8, []int32{0, 0, 0}, "", "", 3},
 		"as configured":          {8, []int32{0, 1, 2}, "", `,"connections":1`, 1},
