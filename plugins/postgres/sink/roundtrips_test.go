@@ -107,16 +107,18 @@ func (h *typedHost) writeToAll(n int) {
 }
 
 func TestRoundTripsOfManyTables(t *testing.T) {
-	const tables, connections = 20, 4
-	for mode, perTable := range map[string]int64{"append": 25, "upsert": 41} {
+	const tables = 20
+	other := sdk.Stream{Topic: streamA.Topic, Partition: 9}
+	for mode, perTable := range map[string]int64{"append": 19, "upsert": 29} {
 		t.Run(mode, func(t *testing.T) {
 			r := newTypedRig(t, mode)
 			r.withTables(tables)
-			r.set = fmt.Sprint(`,"connections":`, connections)
+			r.set = `,"connections":2`
 			p := r.viaProxy(t)
 			var h *typedHost
-			p.wantTrips(t, tables*perTable+connections*30, "starting", func() { h = r.start(streamA) })
-			h.writeToAll(0)
+			p.wantTrips(t, 100+tables*perTable, "starting", func() { h = r.start(streamA, other) })
+			h.on(other).write(0, event{})
+			p.wantTrips(t, 25+tables*4, "the second connection's first rows", func() { h.writeToAll(0) })
 			h.writeToAll(1)
 			p.wantTrips(t, 3, "a row for each table", func() { h.writeToAll(2) })
 			for i := range tables {

@@ -3,6 +3,7 @@
 package sink
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/twg-io/twg/sdk"
@@ -30,14 +31,43 @@ func TestATableChangesBeforeAnotherConnectionWritesIt(t *testing.T) {
 	}
 }
 
-func TestFewRowsOfManyTablesAreStillCopiedPastRulesAndTriggers(t *testing.T) {
-	r := newTypedRig(t, "append", "create table seen (what text)",
-		"create function note() returns trigger language plpgsql as $$begin insert into seen values ('statement'); return null; end$$")
-	r.withTables(3)
-	h := r.start(streamA)
-	r.query("create rule also as on insert to t0 do also insert into seen values ('rule'); create trigger note after insert on t1 execute function note()")
-	h.write(0, put(1, 1), put(1, 1).of(1), put(2, 2).of(1), put(1, 1).of(2))
-	r.want("select what from seen", "statement")
+func TestOnlyFewSmallRowsOfPlainTablesAreInserted(t *testing.T) {
+	for name, c := range map[string]struct {
+		options, then string
+		events        []event
+		copied        string
+	}{
+		"few":           {"", "", puts(0, 15), "f"},
+		"more":          {"", "", puts(0, 16), "t"},
+		"large":         {"", "", []event{put(1, 1, strings.Repeat("x", 32<<10))}, "t"},
+		"a rule":        {"", "create rule r as on insert to t0 do also notify n", puts(0, 2), "t"},
+		"a foreign key": {"", "alter table t0 add unique (id), add parent bigint references t0 (id)", puts(0, 2), "t"},
+		"partitions":    {"partition by range (id)", "create table rest partition of t0 default", puts(0, 2), "t"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newTypedRig(t, "append", "create table t0 (id bigint, how text default current_query()) "+c.options+"; "+c.then)
+			r.withTables(3)
+			r.start(streamA).write(0, append(c.events, put(1, 1).of(1), put(1, 1).of(2))...)
+			r.want("select distinct how like '%from stdin%' from t0", c.copied)
+		})
+	}
+}
+
+func TestATableThatIsLockedAfterItsTrialDoesNotHoldUpTheStart(t *testing.T) {
+	r := newTypedRig(t, "append")
+	r.withTables(2)
+	r.start().abort()
+	r.set = `,"connections":2,"statement_timeout":"20s"`
+	r.query(`create function hold() returns trigger set lock_timeout = 0 language plpgsql as 'begin perform pg_advisory_xact_lock(99); return new; end';
+		create trigger hold before insert on t1_refused for each row execute function hold(); select pg_advisory_lock(99)`)
+	s, opened := r.sink(), make(chan error)
+	go func() {
+		_, err := r.tryOpen(s)
+		opened <- err
+	}()
+	r.awaitBlocked(1)
+	r.query("begin; lock table t0; select pg_advisory_unlock(99)")
+	r.fatal(<-opened)
 }
 
 func TestFewRowsGoBeforeTheManyOfALaterTable(t *testing.T) {

@@ -35,11 +35,13 @@ func newWriter(ctx context.Context, cfg *config, ses sdk.Session) (*writer, erro
 	return w, nil
 }
 
-// connect opens n lanes or none.
+// connect opens n lanes or none. The first tries the tables for all.
 func (w *writer) connect(ctx context.Context, cfg *config, n int) (workers []sinkkit.Worker, _ error) {
 	var lanes []*lane
+	bounded := cfg.within(w.Session().Limits.ConnectWithin)
+	open := bounded.openToWrite
 	for i := range n {
-		o, err := cfg.within(w.Session().Limits.ConnectWithin).openToWrite(ctx)
+		o, err := open(ctx)
 		if err != nil {
 			for _, l := range lanes {
 				l.discard()
@@ -48,6 +50,7 @@ func (w *writer) connect(ctx context.Context, cfg *config, n int) (workers []sin
 		}
 		l := newLane(w, cfg, o, cfg.troubles.write[i])
 		lanes, workers = append(lanes, l), append(workers, l.run)
+		open = bounded.open
 	}
 	w.loan = lanes[0].loan
 	return workers, nil

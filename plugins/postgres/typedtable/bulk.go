@@ -12,6 +12,13 @@ import (
 // stageFrom is the number of rows from which a staging table pays.
 const stageFrom = 64
 
+// A table's rows are few below both of these. COPY is quicker for more, even nearby,
+// and does not hold them in memory.
+const (
+	fewRows  = 16
+	fewBytes = 32 << 10
+)
+
 // maxStages bounds a table's staging tables in one transaction, since each holds locks.
 const maxStages = 4
 
@@ -28,18 +35,41 @@ func (b *bulk) write(ctx context.Context, t *target, rows []row) error {
 	switch {
 	case t.upsert:
 		return b.upsert(ctx, t, rows)
-	case len(rows) < stageFrom && !b.copiesFew(t):
-		b.singles = append(b.singles, rows...)
-		return nil
-	case t.takesCopy():
+	case t.takesCopy() && !b.sparesCopy(t, rows):
 		return b.copy(ctx, t, fmt.Sprintf("copy %s (%s) from stdin (format binary)", t.name, list(t.written(), field.quoted)), rows)
+	case len(rows) < stageFrom:
+		return b.addSingles(ctx, rows)
 	}
 	return b.copy(ctx, t, b.w.stageSQL(t, rows), rows)
 }
 
-// copiesFew reports that even a few rows go by COPY: singles take two round trips, and
-// rules and triggers can tell the difference.
-func (b *bulk) copiesFew(t *target) bool { return t.takesCopy() && (b.tables <= 2 || t.rel.reacts) }
+// sparesCopy allows for the two round trips that singles take. Rules and triggers could tell them from a COPY.
+func (b *bulk) sparesCopy(t *target, rows []row) bool {
+	return b.tables > 2 && !t.rel.reacts && len(rows) < fewRows && b.w.small(rows)
+}
+
+// small leaves it to the sending to report a row that cannot be encoded.
+func (w *Writer) small(rows []row) bool {
+	buf, err := w.buf[:0], error(nil)
+	for i := 0; i < len(rows) && err == nil && len(buf) < fewBytes; i++ {
+		buf, err = rows[i].appendTo(buf)
+	}
+	w.recycle(buf)
+	return len(buf) < fewBytes
+}
+
+func (b *bulk) addSingles(ctx context.Context, rows []row) error {
+	if b.singles = append(b.singles, rows...); b.tables > 1 && b.w.small(rows) {
+		return nil
+	}
+	return b.flush(ctx)
+}
+
+func (b *bulk) flush(ctx context.Context) error {
+	rows := b.singles
+	b.singles = nil
+	return b.w.sendAll(ctx, rows)
+}
 
 // upsert writes each key's first row, then its second, and so on while that pays.
 func (b *bulk) upsert(ctx context.Context, t *target, rows []row) error {
@@ -49,25 +79,22 @@ func (b *bulk) upsert(ctx context.Context, t *target, rows []row) error {
 			return err
 		}
 		if len(first) < stageFrom {
-			rows = slices.Concat(first, rest)
-			break
+			return b.addSingles(ctx, slices.Concat(first, rest))
 		}
 		if err := b.copy(ctx, t, b.w.stageSQL(t, first), first); err != nil {
 			return err
 		}
 		rows = rest
 	}
-	b.singles = append(b.singles, rows...)
-	return nil
+	return b.addSingles(ctx, rows)
 }
 
 // copy sends the singles first: its rows may refer to them.
 func (b *bulk) copy(ctx context.Context, t *target, sql string, rows []row) error {
 	if len(b.singles) > 0 {
-		if err := b.w.sendAll(ctx, b.singles); err != nil {
+		if err := b.flush(ctx); err != nil {
 			return err
 		}
-		b.singles = nil
 	}
 	return b.w.copy(ctx, t, sql, rows)
 }

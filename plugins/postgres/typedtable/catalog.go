@@ -20,7 +20,7 @@ type relation struct {
 	triggered bool
 	// mayDrop says that a trigger may skip a row.
 	mayDrop bool
-	// reacts says that the table has rules or triggers, those of foreign keys included.
+	// reacts says that the table or a partition may have rules or triggers, those of foreign keys included.
 	reacts    bool
 	signature string
 	columns   []column
@@ -65,7 +65,7 @@ func (r *relation) pinSQL(name string) string {
 		name, signatureSQL, r.signature, wordAltered, pgstore.Literal(name))
 }
 
-const relationSQL = `select c.oid, c.relkind in ('r', 'p'), row_security_active(c.oid), c.relhasrules or c.relhastriggers,
+const relationSQL = `select c.oid, c.relkind in ('r', 'p'), row_security_active(c.oid), c.relhasrules or c.relhastriggers or c.relkind = 'p',
 	exists (select from pg_trigger where tgrelid = c.oid and tgtype & 7 = 7), ` + mayDropSQL + `, ` + signatureSQL + ` from pg_class c where c.oid = to_regclass($1)`
 
 // describe returns nil if there is no such table. The signature is read first, so a

@@ -48,13 +48,10 @@ func (w *Writer) obtain(ctx context.Context, r route, t *target) (*target, error
 	if own := w.targets[t.name]; own != nil || err != nil {
 		return own, err
 	}
-	own, err := w.adopt(ctx, *known)
-	if err != nil && !w.conn.IsClosed() { // the table may have changed since
-		return w.openAlone(ctx, r, t)
-	}
-	return own, err
+	return w.adopt(ctx, *known)
 }
 
+// adopt waits for locks on the table, as the transaction that needs it would.
 func (w *Writer) adopt(ctx context.Context, t target) (*target, error) {
 	if err := w.prepare(ctx, &t); err != nil {
 		return nil, err

@@ -113,7 +113,7 @@ func (w *Writer) writeAll(ctx context.Context, k *work) error {
 			return err
 		}
 	}
-	return w.sendAll(ctx, b.singles)
+	return b.flush(ctx)
 }
 
 // finish writes the refused records first: they decide whether deletes are noted.
