@@ -173,6 +173,8 @@ type Capabilities struct {
 	// Memory is what the process takes at most. Zero: not said, and the host
 	// assumes something.
 	Memory Memory
+	// SecondaryMemory is the same for a sink's process that does not gate. Zero: as Memory.
+	SecondaryMemory Memory
 	// GivesUp are the safeguards that the settings of a source or sink turn off, for
 	// twg plan: each names its setting and says what may be lost.
 	GivesUp []string

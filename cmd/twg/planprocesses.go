@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/twg-io/twg/host/config"
@@ -89,6 +90,9 @@ func (p processMemory) named(sink, work string) processMemory {
 // been sent, or have sent, that are not answered yet.
 func processOf(p *checkedPipeline, plugin *checkedPlugin, inWork int64, replays int) processMemory {
 	said := plugin.caps.Memory
+	if plugin != p.source && plugin != p.gate().plugin {
+		said = cmp.Or(plugin.caps.SecondaryMemory, said)
+	}
 	out := processMemory{Plugin: plugin.name, BaseBytes: pluginBase, Assumed: said == (sdk.Memory{})}
 	if out.Assumed {
 		said = assumed(inWork)

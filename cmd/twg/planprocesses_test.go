@@ -81,3 +81,14 @@ func TestLargeBudgetsArePlannedWithSlack(t *testing.T) {
 		t.Errorf("a GiB more of budget is planned as %d bytes", after.HostBytes-before.HostBytes)
 	}
 }
+
+func TestOnlySecondariesArePlannedWithSecondaryMemory(t *testing.T) {
+	p := plannedPipeline(config.RoleBoth)
+	before := planMemory(p).UsualBytes
+	for _, plugin := range []*checkedPlugin{p.source, p.sinks[0].plugin, p.sinks[1].plugin} {
+		plugin.caps.SecondaryMemory = sdk.Memory{Usual: 5 * mib}
+	}
+	if saved := before - planMemory(p).UsualBytes; saved != 2*15*mib {
+		t.Errorf("the plan fell by %d MiB, want 15 for each of lake's two processes", saved/mib)
+	}
+}

@@ -1419,6 +1419,8 @@ type Capabilities struct {
 	// What the process takes at most with these settings. Without it the host
 	// assumes something.
 	Memory *Memory `protobuf:"bytes,18,opt,name=memory,proto3" json:"memory,omitempty"`
+	// Of a sink: the same for a process that does not gate. Without it memory holds.
+	SecondaryMemory *Memory `protobuf:"bytes,47,opt,name=secondary_memory,json=secondaryMemory,proto3" json:"secondary_memory,omitempty"`
 	// While the sink does not gate, it can say what its target holds now: by Held,
 	// or without feature "roles" by Coverage of the lane without a name ("").
 	OwnCoverage bool `protobuf:"varint,19,opt,name=own_coverage,json=ownCoverage,proto3" json:"own_coverage,omitempty"`
@@ -1611,6 +1613,13 @@ func (x *Capabilities) GetCanonicalTargets() []string {
 func (x *Capabilities) GetMemory() *Memory {
 	if x != nil {
 		return x.Memory
+	}
+	return nil
+}
+
+func (x *Capabilities) GetSecondaryMemory() *Memory {
+	if x != nil {
+		return x.SecondaryMemory
 	}
 	return nil
 }
@@ -8796,7 +8805,7 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x11ConfigureResponse\x128\n" +
 	"\fcapabilities\x18\x01 \x01(\v2\x14.twg.v1.CapabilitiesR\fcapabilities\x124\n" +
 	"\vdiagnostics\x18\x02 \x03(\v2\x12.twg.v1.DiagnosticR\vdiagnostics\x12\x1a\n" +
-	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\xf1\b\n" +
+	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\xac\t\n" +
 	"\fCapabilities\x122\n" +
 	"\bposition\x18\x01 \x01(\x0e2\x16.twg.v1.PositionRegimeR\bposition\x12&\n" +
 	"\x06origin\x18\x02 \x01(\x0e2\x0e.twg.v1.OriginR\x06origin\x12\x18\n" +
@@ -8821,7 +8830,8 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\arenames\x18\x0f \x01(\bR\arenames\x12#\n" +
 	"\rdurable_flush\x18\x10 \x01(\bR\fdurableFlush\x12+\n" +
 	"\x11canonical_targets\x18\x11 \x03(\tR\x10canonicalTargets\x12&\n" +
-	"\x06memory\x18\x12 \x01(\v2\x0e.twg.v1.MemoryR\x06memory\x12!\n" +
+	"\x06memory\x18\x12 \x01(\v2\x0e.twg.v1.MemoryR\x06memory\x129\n" +
+	"\x10secondary_memory\x18/ \x01(\v2\x0e.twg.v1.MemoryR\x0fsecondaryMemory\x12!\n" +
 	"\fown_coverage\x18\x13 \x01(\bR\vownCoverage\x12\x19\n" +
 	"\bgives_up\x18\x14 \x03(\tR\agivesUp\x12%\n" +
 	"\x0fmax_file_age_ms\x18\x15 \x01(\x03R\fmaxFileAgeMs\x12\x18\n" +
@@ -9567,205 +9577,206 @@ var file_twg_v1_twg_proto_depIdxs = []int32{
 	1,   // 9: twg.v1.Capabilities.position:type_name -> twg.v1.PositionRegime
 	2,   // 10: twg.v1.Capabilities.origin:type_name -> twg.v1.Origin
 	24,  // 11: twg.v1.Capabilities.memory:type_name -> twg.v1.Memory
-	23,  // 12: twg.v1.Capabilities.answer_time:type_name -> twg.v1.AnswerTime
-	26,  // 13: twg.v1.Span.stream:type_name -> twg.v1.Stream
-	27,  // 14: twg.v1.Span.epoch:type_name -> twg.v1.Epoch
-	26,  // 15: twg.v1.Cursor.stream:type_name -> twg.v1.Stream
-	3,   // 16: twg.v1.VoidInterval.reason:type_name -> twg.v1.VoidReason
-	4,   // 17: twg.v1.Error.scope:type_name -> twg.v1.ErrorScope
-	5,   // 18: twg.v1.Error.kind:type_name -> twg.v1.ErrorKind
-	26,  // 19: twg.v1.Error.stream:type_name -> twg.v1.Stream
-	38,  // 20: twg.v1.SourceCommand.open:type_name -> twg.v1.OpenSource
-	40,  // 21: twg.v1.SourceCommand.credit:type_name -> twg.v1.Credit
-	48,  // 22: twg.v1.SourceCommand.start:type_name -> twg.v1.Start
-	51,  // 23: twg.v1.SourceCommand.commit:type_name -> twg.v1.Commit
-	55,  // 24: twg.v1.SourceCommand.drop:type_name -> twg.v1.Drop
-	44,  // 25: twg.v1.SourceCommand.resolve:type_name -> twg.v1.Resolve
-	67,  // 26: twg.v1.SourceCommand.stop:type_name -> twg.v1.Stop
-	34,  // 27: twg.v1.SourceCommand.ping:type_name -> twg.v1.Ping
-	35,  // 28: twg.v1.SourceCommand.pong:type_name -> twg.v1.Pong
-	57,  // 29: twg.v1.SourceCommand.drain:type_name -> twg.v1.Drain
-	39,  // 30: twg.v1.SourceEvent.opened:type_name -> twg.v1.Opened
-	41,  // 31: twg.v1.SourceEvent.batch:type_name -> twg.v1.SourceBatch
-	42,  // 32: twg.v1.SourceEvent.assigned:type_name -> twg.v1.Assigned
-	59,  // 33: twg.v1.SourceEvent.revoking:type_name -> twg.v1.Revoking
-	60,  // 34: twg.v1.SourceEvent.lost:type_name -> twg.v1.Lost
-	61,  // 35: twg.v1.SourceEvent.gap:type_name -> twg.v1.Gap
-	62,  // 36: twg.v1.SourceEvent.lag:type_name -> twg.v1.Lag
-	66,  // 37: twg.v1.SourceEvent.ended:type_name -> twg.v1.Ended
-	53,  // 38: twg.v1.SourceEvent.committed:type_name -> twg.v1.Committed
-	46,  // 39: twg.v1.SourceEvent.resolved:type_name -> twg.v1.Resolved
-	56,  // 40: twg.v1.SourceEvent.dropped:type_name -> twg.v1.Dropped
-	32,  // 41: twg.v1.SourceEvent.error:type_name -> twg.v1.Error
-	68,  // 42: twg.v1.SourceEvent.stopped:type_name -> twg.v1.Stopped
-	34,  // 43: twg.v1.SourceEvent.ping:type_name -> twg.v1.Ping
-	35,  // 44: twg.v1.SourceEvent.pong:type_name -> twg.v1.Pong
-	50,  // 45: twg.v1.SourceEvent.started:type_name -> twg.v1.Started
-	58,  // 46: twg.v1.SourceEvent.drained:type_name -> twg.v1.Drained
-	33,  // 47: twg.v1.OpenSource.limits:type_name -> twg.v1.Limits
-	28,  // 48: twg.v1.SourceBatch.spans:type_name -> twg.v1.Span
-	29,  // 49: twg.v1.SourceBatch.cursors:type_name -> twg.v1.Cursor
-	43,  // 50: twg.v1.Assigned.streams:type_name -> twg.v1.Assignment
-	26,  // 51: twg.v1.Assignment.stream:type_name -> twg.v1.Stream
-	6,   // 52: twg.v1.Assignment.initial:type_name -> twg.v1.StartAt
-	45,  // 53: twg.v1.Resolve.queries:type_name -> twg.v1.Query
-	26,  // 54: twg.v1.Query.stream:type_name -> twg.v1.Stream
-	6,   // 55: twg.v1.Query.at:type_name -> twg.v1.StartAt
-	47,  // 56: twg.v1.Resolved.positions:type_name -> twg.v1.ResolvedPosition
-	32,  // 57: twg.v1.Resolved.error:type_name -> twg.v1.Error
-	26,  // 58: twg.v1.ResolvedPosition.stream:type_name -> twg.v1.Stream
-	49,  // 59: twg.v1.Start.runs:type_name -> twg.v1.StartRun
-	26,  // 60: twg.v1.StartRun.stream:type_name -> twg.v1.Stream
-	27,  // 61: twg.v1.StartRun.epoch:type_name -> twg.v1.Epoch
-	26,  // 62: twg.v1.StartRun.known_as:type_name -> twg.v1.Stream
-	32,  // 63: twg.v1.Started.error:type_name -> twg.v1.Error
-	52,  // 64: twg.v1.Commit.marks:type_name -> twg.v1.Mark
-	26,  // 65: twg.v1.Mark.stream:type_name -> twg.v1.Stream
-	54,  // 66: twg.v1.Committed.marks:type_name -> twg.v1.CommittedMark
-	26,  // 67: twg.v1.CommittedMark.stream:type_name -> twg.v1.Stream
-	32,  // 68: twg.v1.CommittedMark.error:type_name -> twg.v1.Error
-	32,  // 69: twg.v1.Dropped.error:type_name -> twg.v1.Error
-	32,  // 70: twg.v1.Drained.error:type_name -> twg.v1.Error
-	26,  // 71: twg.v1.Gap.stream:type_name -> twg.v1.Stream
-	7,   // 72: twg.v1.Gap.cause:type_name -> twg.v1.GapCause
-	65,  // 73: twg.v1.Lag.streams:type_name -> twg.v1.StreamEnd
-	63,  // 74: twg.v1.Lag.topics:type_name -> twg.v1.TopicStates
-	64,  // 75: twg.v1.TopicStates.topics:type_name -> twg.v1.TopicState
-	8,   // 76: twg.v1.TopicState.presence:type_name -> twg.v1.TopicPresence
-	26,  // 77: twg.v1.StreamEnd.stream:type_name -> twg.v1.Stream
-	71,  // 78: twg.v1.SinkCommand.open:type_name -> twg.v1.OpenSink
-	72,  // 79: twg.v1.SinkCommand.batch:type_name -> twg.v1.SinkBatch
-	81,  // 80: twg.v1.SinkCommand.flush:type_name -> twg.v1.Flush
-	67,  // 81: twg.v1.SinkCommand.stop:type_name -> twg.v1.Stop
-	34,  // 82: twg.v1.SinkCommand.ping:type_name -> twg.v1.Ping
-	35,  // 83: twg.v1.SinkCommand.pong:type_name -> twg.v1.Pong
-	39,  // 84: twg.v1.SinkEvent.opened:type_name -> twg.v1.Opened
-	40,  // 85: twg.v1.SinkEvent.credit:type_name -> twg.v1.Credit
-	83,  // 86: twg.v1.SinkEvent.receipt:type_name -> twg.v1.Receipt
-	32,  // 87: twg.v1.SinkEvent.error:type_name -> twg.v1.Error
-	68,  // 88: twg.v1.SinkEvent.stopped:type_name -> twg.v1.Stopped
-	34,  // 89: twg.v1.SinkEvent.ping:type_name -> twg.v1.Ping
-	35,  // 90: twg.v1.SinkEvent.pong:type_name -> twg.v1.Pong
-	82,  // 91: twg.v1.SinkEvent.flushed:type_name -> twg.v1.Flushed
-	33,  // 92: twg.v1.OpenSink.limits:type_name -> twg.v1.Limits
-	10,  // 93: twg.v1.OpenSink.granularity:type_name -> twg.v1.Granularity
-	9,   // 94: twg.v1.OpenSink.role:type_name -> twg.v1.Role
-	28,  // 95: twg.v1.SinkBatch.spans:type_name -> twg.v1.Span
-	29,  // 96: twg.v1.SinkBatch.cursors:type_name -> twg.v1.Cursor
-	80,  // 97: twg.v1.SinkBatch.rows:type_name -> twg.v1.RowRange
-	11,  // 98: twg.v1.SinkBatch.shape:type_name -> twg.v1.Shape
-	73,  // 99: twg.v1.SinkBatch.typed:type_name -> twg.v1.Typed
-	74,  // 100: twg.v1.Typed.tables:type_name -> twg.v1.TableRows
-	75,  // 101: twg.v1.Typed.refused:type_name -> twg.v1.Refusal
-	84,  // 102: twg.v1.Receipt.outcomes:type_name -> twg.v1.Outcome
-	12,  // 103: twg.v1.Outcome.kind:type_name -> twg.v1.OutcomeKind
-	85,  // 104: twg.v1.Outcome.rejected:type_name -> twg.v1.RejectedRow
-	5,   // 105: twg.v1.RejectedRow.kind:type_name -> twg.v1.ErrorKind
-	26,  // 106: twg.v1.ReplayRequest.stream:type_name -> twg.v1.Stream
-	33,  // 107: twg.v1.ReplayRequest.limits:type_name -> twg.v1.Limits
-	88,  // 108: twg.v1.ReplayWindowsRequest.windows:type_name -> twg.v1.ReplayWindow
-	26,  // 109: twg.v1.ReplayWindow.stream:type_name -> twg.v1.Stream
-	90,  // 110: twg.v1.ReplayEvent.batch:type_name -> twg.v1.ReplayBatch
-	91,  // 111: twg.v1.ReplayEvent.done:type_name -> twg.v1.ReplayDone
-	32,  // 112: twg.v1.ReplayEvent.error:type_name -> twg.v1.Error
-	28,  // 113: twg.v1.ReplayBatch.spans:type_name -> twg.v1.Span
-	28,  // 114: twg.v1.ReplayDone.read:type_name -> twg.v1.Span
-	26,  // 115: twg.v1.AcquireRequest.streams:type_name -> twg.v1.Stream
-	94,  // 116: twg.v1.AcquireResponse.streams:type_name -> twg.v1.AcquiredEpoch
-	26,  // 117: twg.v1.AcquiredEpoch.stream:type_name -> twg.v1.Stream
-	27,  // 118: twg.v1.AcquiredEpoch.epoch:type_name -> twg.v1.Epoch
-	26,  // 119: twg.v1.CoverageRequest.streams:type_name -> twg.v1.Stream
-	26,  // 120: twg.v1.HeldRequest.streams:type_name -> twg.v1.Stream
-	98,  // 121: twg.v1.CoverageResponse.streams:type_name -> twg.v1.StreamCoverage
-	26,  // 122: twg.v1.StreamCoverage.stream:type_name -> twg.v1.Stream
-	30,  // 123: twg.v1.StreamCoverage.held:type_name -> twg.v1.Interval
-	31,  // 124: twg.v1.StreamCoverage.void:type_name -> twg.v1.VoidInterval
-	30,  // 125: twg.v1.StreamCoverage.set_aside:type_name -> twg.v1.Interval
-	26,  // 126: twg.v1.CursorsRequest.streams:type_name -> twg.v1.Stream
-	29,  // 127: twg.v1.CursorsResponse.cursors:type_name -> twg.v1.Cursor
-	102, // 128: twg.v1.RecordRequest.records:type_name -> twg.v1.CoverageRecord
-	26,  // 129: twg.v1.CoverageRecord.stream:type_name -> twg.v1.Stream
-	27,  // 130: twg.v1.CoverageRecord.epoch:type_name -> twg.v1.Epoch
-	30,  // 131: twg.v1.CoverageRecord.held:type_name -> twg.v1.Interval
-	31,  // 132: twg.v1.CoverageRecord.void:type_name -> twg.v1.VoidInterval
-	30,  // 133: twg.v1.CoverageRecord.set_aside:type_name -> twg.v1.Interval
-	30,  // 134: twg.v1.CoverageRecord.lost:type_name -> twg.v1.Interval
-	26,  // 135: twg.v1.FloorsRequest.streams:type_name -> twg.v1.Stream
-	106, // 136: twg.v1.FloorsResponse.streams:type_name -> twg.v1.StreamFloors
-	26,  // 137: twg.v1.StreamFloors.stream:type_name -> twg.v1.Stream
-	26,  // 138: twg.v1.RecoveryWindow.stream:type_name -> twg.v1.Stream
-	13,  // 139: twg.v1.RecoveryWindow.state:type_name -> twg.v1.WindowState
-	26,  // 140: twg.v1.WindowsRequest.streams:type_name -> twg.v1.Stream
-	107, // 141: twg.v1.WindowsResponse.windows:type_name -> twg.v1.RecoveryWindow
-	107, // 142: twg.v1.PlanWindowsRequest.windows:type_name -> twg.v1.RecoveryWindow
-	107, // 143: twg.v1.PlanWindowsResponse.inserted:type_name -> twg.v1.RecoveryWindow
-	107, // 144: twg.v1.ClaimWindowResponse.window:type_name -> twg.v1.RecoveryWindow
-	30,  // 145: twg.v1.CompleteWindowRequest.done:type_name -> twg.v1.Interval
-	13,  // 146: twg.v1.CompleteWindowRequest.state:type_name -> twg.v1.WindowState
-	30,  // 147: twg.v1.CompleteWindowRequest.unrecoverable:type_name -> twg.v1.Interval
-	112, // 148: twg.v1.ClaimWindowsRequest.claims:type_name -> twg.v1.ClaimWindowRequest
-	107, // 149: twg.v1.ClaimWindowsResponse.windows:type_name -> twg.v1.RecoveryWindow
-	121, // 150: twg.v1.RenewWindowsRequest.leases:type_name -> twg.v1.WindowLease
-	116, // 151: twg.v1.CompleteWindowsRequest.completions:type_name -> twg.v1.CompleteWindowRequest
-	26,  // 152: twg.v1.StreamsRequest.after:type_name -> twg.v1.Stream
-	26,  // 153: twg.v1.StreamsResponse.streams:type_name -> twg.v1.Stream
-	127, // 154: twg.v1.PruneRequest.streams:type_name -> twg.v1.PruneStream
-	26,  // 155: twg.v1.PruneStream.stream:type_name -> twg.v1.Stream
-	129, // 156: twg.v1.PruneResponse.streams:type_name -> twg.v1.PrunedStream
-	26,  // 157: twg.v1.PrunedStream.stream:type_name -> twg.v1.Stream
-	14,  // 158: twg.v1.Plugin.Describe:input_type -> twg.v1.DescribeRequest
-	17,  // 159: twg.v1.Plugin.Configure:input_type -> twg.v1.ConfigureRequest
-	36,  // 160: twg.v1.Source.Run:input_type -> twg.v1.SourceCommand
-	69,  // 161: twg.v1.Sink.Run:input_type -> twg.v1.SinkCommand
-	86,  // 162: twg.v1.Sink.Replay:input_type -> twg.v1.ReplayRequest
-	87,  // 163: twg.v1.Sink.ReplayWindows:input_type -> twg.v1.ReplayWindowsRequest
-	96,  // 164: twg.v1.Sink.Held:input_type -> twg.v1.HeldRequest
-	78,  // 165: twg.v1.Sink.ListRefused:input_type -> twg.v1.ListRefusedRequest
-	76,  // 166: twg.v1.Sink.ReadTable:input_type -> twg.v1.ReadTableRequest
-	92,  // 167: twg.v1.OffsetStore.Acquire:input_type -> twg.v1.AcquireRequest
-	95,  // 168: twg.v1.OffsetStore.Coverage:input_type -> twg.v1.CoverageRequest
-	99,  // 169: twg.v1.OffsetStore.Cursors:input_type -> twg.v1.CursorsRequest
-	101, // 170: twg.v1.OffsetStore.Record:input_type -> twg.v1.RecordRequest
-	104, // 171: twg.v1.OffsetStore.Floors:input_type -> twg.v1.FloorsRequest
-	108, // 172: twg.v1.OffsetStore.Windows:input_type -> twg.v1.WindowsRequest
-	110, // 173: twg.v1.OffsetStore.PlanWindows:input_type -> twg.v1.PlanWindowsRequest
-	112, // 174: twg.v1.OffsetStore.ClaimWindow:input_type -> twg.v1.ClaimWindowRequest
-	114, // 175: twg.v1.OffsetStore.RenewWindow:input_type -> twg.v1.RenewWindowRequest
-	116, // 176: twg.v1.OffsetStore.CompleteWindow:input_type -> twg.v1.CompleteWindowRequest
-	124, // 177: twg.v1.OffsetStore.Streams:input_type -> twg.v1.StreamsRequest
-	126, // 178: twg.v1.OffsetStore.Prune:input_type -> twg.v1.PruneRequest
-	118, // 179: twg.v1.OffsetStore.ClaimWindows:input_type -> twg.v1.ClaimWindowsRequest
-	120, // 180: twg.v1.OffsetStore.RenewWindows:input_type -> twg.v1.RenewWindowsRequest
-	123, // 181: twg.v1.OffsetStore.CompleteWindows:input_type -> twg.v1.CompleteWindowsRequest
-	15,  // 182: twg.v1.Plugin.Describe:output_type -> twg.v1.DescribeResponse
-	21,  // 183: twg.v1.Plugin.Configure:output_type -> twg.v1.ConfigureResponse
-	37,  // 184: twg.v1.Source.Run:output_type -> twg.v1.SourceEvent
-	70,  // 185: twg.v1.Sink.Run:output_type -> twg.v1.SinkEvent
-	89,  // 186: twg.v1.Sink.Replay:output_type -> twg.v1.ReplayEvent
-	89,  // 187: twg.v1.Sink.ReplayWindows:output_type -> twg.v1.ReplayEvent
-	97,  // 188: twg.v1.Sink.Held:output_type -> twg.v1.CoverageResponse
-	79,  // 189: twg.v1.Sink.ListRefused:output_type -> twg.v1.RefusedRecord
-	77,  // 190: twg.v1.Sink.ReadTable:output_type -> twg.v1.TableValues
-	93,  // 191: twg.v1.OffsetStore.Acquire:output_type -> twg.v1.AcquireResponse
-	97,  // 192: twg.v1.OffsetStore.Coverage:output_type -> twg.v1.CoverageResponse
-	100, // 193: twg.v1.OffsetStore.Cursors:output_type -> twg.v1.CursorsResponse
-	103, // 194: twg.v1.OffsetStore.Record:output_type -> twg.v1.RecordResponse
-	105, // 195: twg.v1.OffsetStore.Floors:output_type -> twg.v1.FloorsResponse
-	109, // 196: twg.v1.OffsetStore.Windows:output_type -> twg.v1.WindowsResponse
-	111, // 197: twg.v1.OffsetStore.PlanWindows:output_type -> twg.v1.PlanWindowsResponse
-	113, // 198: twg.v1.OffsetStore.ClaimWindow:output_type -> twg.v1.ClaimWindowResponse
-	115, // 199: twg.v1.OffsetStore.RenewWindow:output_type -> twg.v1.RenewWindowResponse
-	117, // 200: twg.v1.OffsetStore.CompleteWindow:output_type -> twg.v1.CompleteWindowResponse
-	125, // 201: twg.v1.OffsetStore.Streams:output_type -> twg.v1.StreamsResponse
-	128, // 202: twg.v1.OffsetStore.Prune:output_type -> twg.v1.PruneResponse
-	119, // 203: twg.v1.OffsetStore.ClaimWindows:output_type -> twg.v1.ClaimWindowsResponse
-	122, // 204: twg.v1.OffsetStore.RenewWindows:output_type -> twg.v1.RenewWindowsResponse
-	117, // 205: twg.v1.OffsetStore.CompleteWindows:output_type -> twg.v1.CompleteWindowResponse
-	182, // [182:206] is the sub-list for method output_type
-	158, // [158:182] is the sub-list for method input_type
-	158, // [158:158] is the sub-list for extension type_name
-	158, // [158:158] is the sub-list for extension extendee
-	0,   // [0:158] is the sub-list for field type_name
+	24,  // 12: twg.v1.Capabilities.secondary_memory:type_name -> twg.v1.Memory
+	23,  // 13: twg.v1.Capabilities.answer_time:type_name -> twg.v1.AnswerTime
+	26,  // 14: twg.v1.Span.stream:type_name -> twg.v1.Stream
+	27,  // 15: twg.v1.Span.epoch:type_name -> twg.v1.Epoch
+	26,  // 16: twg.v1.Cursor.stream:type_name -> twg.v1.Stream
+	3,   // 17: twg.v1.VoidInterval.reason:type_name -> twg.v1.VoidReason
+	4,   // 18: twg.v1.Error.scope:type_name -> twg.v1.ErrorScope
+	5,   // 19: twg.v1.Error.kind:type_name -> twg.v1.ErrorKind
+	26,  // 20: twg.v1.Error.stream:type_name -> twg.v1.Stream
+	38,  // 21: twg.v1.SourceCommand.open:type_name -> twg.v1.OpenSource
+	40,  // 22: twg.v1.SourceCommand.credit:type_name -> twg.v1.Credit
+	48,  // 23: twg.v1.SourceCommand.start:type_name -> twg.v1.Start
+	51,  // 24: twg.v1.SourceCommand.commit:type_name -> twg.v1.Commit
+	55,  // 25: twg.v1.SourceCommand.drop:type_name -> twg.v1.Drop
+	44,  // 26: twg.v1.SourceCommand.resolve:type_name -> twg.v1.Resolve
+	67,  // 27: twg.v1.SourceCommand.stop:type_name -> twg.v1.Stop
+	34,  // 28: twg.v1.SourceCommand.ping:type_name -> twg.v1.Ping
+	35,  // 29: twg.v1.SourceCommand.pong:type_name -> twg.v1.Pong
+	57,  // 30: twg.v1.SourceCommand.drain:type_name -> twg.v1.Drain
+	39,  // 31: twg.v1.SourceEvent.opened:type_name -> twg.v1.Opened
+	41,  // 32: twg.v1.SourceEvent.batch:type_name -> twg.v1.SourceBatch
+	42,  // 33: twg.v1.SourceEvent.assigned:type_name -> twg.v1.Assigned
+	59,  // 34: twg.v1.SourceEvent.revoking:type_name -> twg.v1.Revoking
+	60,  // 35: twg.v1.SourceEvent.lost:type_name -> twg.v1.Lost
+	61,  // 36: twg.v1.SourceEvent.gap:type_name -> twg.v1.Gap
+	62,  // 37: twg.v1.SourceEvent.lag:type_name -> twg.v1.Lag
+	66,  // 38: twg.v1.SourceEvent.ended:type_name -> twg.v1.Ended
+	53,  // 39: twg.v1.SourceEvent.committed:type_name -> twg.v1.Committed
+	46,  // 40: twg.v1.SourceEvent.resolved:type_name -> twg.v1.Resolved
+	56,  // 41: twg.v1.SourceEvent.dropped:type_name -> twg.v1.Dropped
+	32,  // 42: twg.v1.SourceEvent.error:type_name -> twg.v1.Error
+	68,  // 43: twg.v1.SourceEvent.stopped:type_name -> twg.v1.Stopped
+	34,  // 44: twg.v1.SourceEvent.ping:type_name -> twg.v1.Ping
+	35,  // 45: twg.v1.SourceEvent.pong:type_name -> twg.v1.Pong
+	50,  // 46: twg.v1.SourceEvent.started:type_name -> twg.v1.Started
+	58,  // 47: twg.v1.SourceEvent.drained:type_name -> twg.v1.Drained
+	33,  // 48: twg.v1.OpenSource.limits:type_name -> twg.v1.Limits
+	28,  // 49: twg.v1.SourceBatch.spans:type_name -> twg.v1.Span
+	29,  // 50: twg.v1.SourceBatch.cursors:type_name -> twg.v1.Cursor
+	43,  // 51: twg.v1.Assigned.streams:type_name -> twg.v1.Assignment
+	26,  // 52: twg.v1.Assignment.stream:type_name -> twg.v1.Stream
+	6,   // 53: twg.v1.Assignment.initial:type_name -> twg.v1.StartAt
+	45,  // 54: twg.v1.Resolve.queries:type_name -> twg.v1.Query
+	26,  // 55: twg.v1.Query.stream:type_name -> twg.v1.Stream
+	6,   // 56: twg.v1.Query.at:type_name -> twg.v1.StartAt
+	47,  // 57: twg.v1.Resolved.positions:type_name -> twg.v1.ResolvedPosition
+	32,  // 58: twg.v1.Resolved.error:type_name -> twg.v1.Error
+	26,  // 59: twg.v1.ResolvedPosition.stream:type_name -> twg.v1.Stream
+	49,  // 60: twg.v1.Start.runs:type_name -> twg.v1.StartRun
+	26,  // 61: twg.v1.StartRun.stream:type_name -> twg.v1.Stream
+	27,  // 62: twg.v1.StartRun.epoch:type_name -> twg.v1.Epoch
+	26,  // 63: twg.v1.StartRun.known_as:type_name -> twg.v1.Stream
+	32,  // 64: twg.v1.Started.error:type_name -> twg.v1.Error
+	52,  // 65: twg.v1.Commit.marks:type_name -> twg.v1.Mark
+	26,  // 66: twg.v1.Mark.stream:type_name -> twg.v1.Stream
+	54,  // 67: twg.v1.Committed.marks:type_name -> twg.v1.CommittedMark
+	26,  // 68: twg.v1.CommittedMark.stream:type_name -> twg.v1.Stream
+	32,  // 69: twg.v1.CommittedMark.error:type_name -> twg.v1.Error
+	32,  // 70: twg.v1.Dropped.error:type_name -> twg.v1.Error
+	32,  // 71: twg.v1.Drained.error:type_name -> twg.v1.Error
+	26,  // 72: twg.v1.Gap.stream:type_name -> twg.v1.Stream
+	7,   // 73: twg.v1.Gap.cause:type_name -> twg.v1.GapCause
+	65,  // 74: twg.v1.Lag.streams:type_name -> twg.v1.StreamEnd
+	63,  // 75: twg.v1.Lag.topics:type_name -> twg.v1.TopicStates
+	64,  // 76: twg.v1.TopicStates.topics:type_name -> twg.v1.TopicState
+	8,   // 77: twg.v1.TopicState.presence:type_name -> twg.v1.TopicPresence
+	26,  // 78: twg.v1.StreamEnd.stream:type_name -> twg.v1.Stream
+	71,  // 79: twg.v1.SinkCommand.open:type_name -> twg.v1.OpenSink
+	72,  // 80: twg.v1.SinkCommand.batch:type_name -> twg.v1.SinkBatch
+	81,  // 81: twg.v1.SinkCommand.flush:type_name -> twg.v1.Flush
+	67,  // 82: twg.v1.SinkCommand.stop:type_name -> twg.v1.Stop
+	34,  // 83: twg.v1.SinkCommand.ping:type_name -> twg.v1.Ping
+	35,  // 84: twg.v1.SinkCommand.pong:type_name -> twg.v1.Pong
+	39,  // 85: twg.v1.SinkEvent.opened:type_name -> twg.v1.Opened
+	40,  // 86: twg.v1.SinkEvent.credit:type_name -> twg.v1.Credit
+	83,  // 87: twg.v1.SinkEvent.receipt:type_name -> twg.v1.Receipt
+	32,  // 88: twg.v1.SinkEvent.error:type_name -> twg.v1.Error
+	68,  // 89: twg.v1.SinkEvent.stopped:type_name -> twg.v1.Stopped
+	34,  // 90: twg.v1.SinkEvent.ping:type_name -> twg.v1.Ping
+	35,  // 91: twg.v1.SinkEvent.pong:type_name -> twg.v1.Pong
+	82,  // 92: twg.v1.SinkEvent.flushed:type_name -> twg.v1.Flushed
+	33,  // 93: twg.v1.OpenSink.limits:type_name -> twg.v1.Limits
+	10,  // 94: twg.v1.OpenSink.granularity:type_name -> twg.v1.Granularity
+	9,   // 95: twg.v1.OpenSink.role:type_name -> twg.v1.Role
+	28,  // 96: twg.v1.SinkBatch.spans:type_name -> twg.v1.Span
+	29,  // 97: twg.v1.SinkBatch.cursors:type_name -> twg.v1.Cursor
+	80,  // 98: twg.v1.SinkBatch.rows:type_name -> twg.v1.RowRange
+	11,  // 99: twg.v1.SinkBatch.shape:type_name -> twg.v1.Shape
+	73,  // 100: twg.v1.SinkBatch.typed:type_name -> twg.v1.Typed
+	74,  // 101: twg.v1.Typed.tables:type_name -> twg.v1.TableRows
+	75,  // 102: twg.v1.Typed.refused:type_name -> twg.v1.Refusal
+	84,  // 103: twg.v1.Receipt.outcomes:type_name -> twg.v1.Outcome
+	12,  // 104: twg.v1.Outcome.kind:type_name -> twg.v1.OutcomeKind
+	85,  // 105: twg.v1.Outcome.rejected:type_name -> twg.v1.RejectedRow
+	5,   // 106: twg.v1.RejectedRow.kind:type_name -> twg.v1.ErrorKind
+	26,  // 107: twg.v1.ReplayRequest.stream:type_name -> twg.v1.Stream
+	33,  // 108: twg.v1.ReplayRequest.limits:type_name -> twg.v1.Limits
+	88,  // 109: twg.v1.ReplayWindowsRequest.windows:type_name -> twg.v1.ReplayWindow
+	26,  // 110: twg.v1.ReplayWindow.stream:type_name -> twg.v1.Stream
+	90,  // 111: twg.v1.ReplayEvent.batch:type_name -> twg.v1.ReplayBatch
+	91,  // 112: twg.v1.ReplayEvent.done:type_name -> twg.v1.ReplayDone
+	32,  // 113: twg.v1.ReplayEvent.error:type_name -> twg.v1.Error
+	28,  // 114: twg.v1.ReplayBatch.spans:type_name -> twg.v1.Span
+	28,  // 115: twg.v1.ReplayDone.read:type_name -> twg.v1.Span
+	26,  // 116: twg.v1.AcquireRequest.streams:type_name -> twg.v1.Stream
+	94,  // 117: twg.v1.AcquireResponse.streams:type_name -> twg.v1.AcquiredEpoch
+	26,  // 118: twg.v1.AcquiredEpoch.stream:type_name -> twg.v1.Stream
+	27,  // 119: twg.v1.AcquiredEpoch.epoch:type_name -> twg.v1.Epoch
+	26,  // 120: twg.v1.CoverageRequest.streams:type_name -> twg.v1.Stream
+	26,  // 121: twg.v1.HeldRequest.streams:type_name -> twg.v1.Stream
+	98,  // 122: twg.v1.CoverageResponse.streams:type_name -> twg.v1.StreamCoverage
+	26,  // 123: twg.v1.StreamCoverage.stream:type_name -> twg.v1.Stream
+	30,  // 124: twg.v1.StreamCoverage.held:type_name -> twg.v1.Interval
+	31,  // 125: twg.v1.StreamCoverage.void:type_name -> twg.v1.VoidInterval
+	30,  // 126: twg.v1.StreamCoverage.set_aside:type_name -> twg.v1.Interval
+	26,  // 127: twg.v1.CursorsRequest.streams:type_name -> twg.v1.Stream
+	29,  // 128: twg.v1.CursorsResponse.cursors:type_name -> twg.v1.Cursor
+	102, // 129: twg.v1.RecordRequest.records:type_name -> twg.v1.CoverageRecord
+	26,  // 130: twg.v1.CoverageRecord.stream:type_name -> twg.v1.Stream
+	27,  // 131: twg.v1.CoverageRecord.epoch:type_name -> twg.v1.Epoch
+	30,  // 132: twg.v1.CoverageRecord.held:type_name -> twg.v1.Interval
+	31,  // 133: twg.v1.CoverageRecord.void:type_name -> twg.v1.VoidInterval
+	30,  // 134: twg.v1.CoverageRecord.set_aside:type_name -> twg.v1.Interval
+	30,  // 135: twg.v1.CoverageRecord.lost:type_name -> twg.v1.Interval
+	26,  // 136: twg.v1.FloorsRequest.streams:type_name -> twg.v1.Stream
+	106, // 137: twg.v1.FloorsResponse.streams:type_name -> twg.v1.StreamFloors
+	26,  // 138: twg.v1.StreamFloors.stream:type_name -> twg.v1.Stream
+	26,  // 139: twg.v1.RecoveryWindow.stream:type_name -> twg.v1.Stream
+	13,  // 140: twg.v1.RecoveryWindow.state:type_name -> twg.v1.WindowState
+	26,  // 141: twg.v1.WindowsRequest.streams:type_name -> twg.v1.Stream
+	107, // 142: twg.v1.WindowsResponse.windows:type_name -> twg.v1.RecoveryWindow
+	107, // 143: twg.v1.PlanWindowsRequest.windows:type_name -> twg.v1.RecoveryWindow
+	107, // 144: twg.v1.PlanWindowsResponse.inserted:type_name -> twg.v1.RecoveryWindow
+	107, // 145: twg.v1.ClaimWindowResponse.window:type_name -> twg.v1.RecoveryWindow
+	30,  // 146: twg.v1.CompleteWindowRequest.done:type_name -> twg.v1.Interval
+	13,  // 147: twg.v1.CompleteWindowRequest.state:type_name -> twg.v1.WindowState
+	30,  // 148: twg.v1.CompleteWindowRequest.unrecoverable:type_name -> twg.v1.Interval
+	112, // 149: twg.v1.ClaimWindowsRequest.claims:type_name -> twg.v1.ClaimWindowRequest
+	107, // 150: twg.v1.ClaimWindowsResponse.windows:type_name -> twg.v1.RecoveryWindow
+	121, // 151: twg.v1.RenewWindowsRequest.leases:type_name -> twg.v1.WindowLease
+	116, // 152: twg.v1.CompleteWindowsRequest.completions:type_name -> twg.v1.CompleteWindowRequest
+	26,  // 153: twg.v1.StreamsRequest.after:type_name -> twg.v1.Stream
+	26,  // 154: twg.v1.StreamsResponse.streams:type_name -> twg.v1.Stream
+	127, // 155: twg.v1.PruneRequest.streams:type_name -> twg.v1.PruneStream
+	26,  // 156: twg.v1.PruneStream.stream:type_name -> twg.v1.Stream
+	129, // 157: twg.v1.PruneResponse.streams:type_name -> twg.v1.PrunedStream
+	26,  // 158: twg.v1.PrunedStream.stream:type_name -> twg.v1.Stream
+	14,  // 159: twg.v1.Plugin.Describe:input_type -> twg.v1.DescribeRequest
+	17,  // 160: twg.v1.Plugin.Configure:input_type -> twg.v1.ConfigureRequest
+	36,  // 161: twg.v1.Source.Run:input_type -> twg.v1.SourceCommand
+	69,  // 162: twg.v1.Sink.Run:input_type -> twg.v1.SinkCommand
+	86,  // 163: twg.v1.Sink.Replay:input_type -> twg.v1.ReplayRequest
+	87,  // 164: twg.v1.Sink.ReplayWindows:input_type -> twg.v1.ReplayWindowsRequest
+	96,  // 165: twg.v1.Sink.Held:input_type -> twg.v1.HeldRequest
+	78,  // 166: twg.v1.Sink.ListRefused:input_type -> twg.v1.ListRefusedRequest
+	76,  // 167: twg.v1.Sink.ReadTable:input_type -> twg.v1.ReadTableRequest
+	92,  // 168: twg.v1.OffsetStore.Acquire:input_type -> twg.v1.AcquireRequest
+	95,  // 169: twg.v1.OffsetStore.Coverage:input_type -> twg.v1.CoverageRequest
+	99,  // 170: twg.v1.OffsetStore.Cursors:input_type -> twg.v1.CursorsRequest
+	101, // 171: twg.v1.OffsetStore.Record:input_type -> twg.v1.RecordRequest
+	104, // 172: twg.v1.OffsetStore.Floors:input_type -> twg.v1.FloorsRequest
+	108, // 173: twg.v1.OffsetStore.Windows:input_type -> twg.v1.WindowsRequest
+	110, // 174: twg.v1.OffsetStore.PlanWindows:input_type -> twg.v1.PlanWindowsRequest
+	112, // 175: twg.v1.OffsetStore.ClaimWindow:input_type -> twg.v1.ClaimWindowRequest
+	114, // 176: twg.v1.OffsetStore.RenewWindow:input_type -> twg.v1.RenewWindowRequest
+	116, // 177: twg.v1.OffsetStore.CompleteWindow:input_type -> twg.v1.CompleteWindowRequest
+	124, // 178: twg.v1.OffsetStore.Streams:input_type -> twg.v1.StreamsRequest
+	126, // 179: twg.v1.OffsetStore.Prune:input_type -> twg.v1.PruneRequest
+	118, // 180: twg.v1.OffsetStore.ClaimWindows:input_type -> twg.v1.ClaimWindowsRequest
+	120, // 181: twg.v1.OffsetStore.RenewWindows:input_type -> twg.v1.RenewWindowsRequest
+	123, // 182: twg.v1.OffsetStore.CompleteWindows:input_type -> twg.v1.CompleteWindowsRequest
+	15,  // 183: twg.v1.Plugin.Describe:output_type -> twg.v1.DescribeResponse
+	21,  // 184: twg.v1.Plugin.Configure:output_type -> twg.v1.ConfigureResponse
+	37,  // 185: twg.v1.Source.Run:output_type -> twg.v1.SourceEvent
+	70,  // 186: twg.v1.Sink.Run:output_type -> twg.v1.SinkEvent
+	89,  // 187: twg.v1.Sink.Replay:output_type -> twg.v1.ReplayEvent
+	89,  // 188: twg.v1.Sink.ReplayWindows:output_type -> twg.v1.ReplayEvent
+	97,  // 189: twg.v1.Sink.Held:output_type -> twg.v1.CoverageResponse
+	79,  // 190: twg.v1.Sink.ListRefused:output_type -> twg.v1.RefusedRecord
+	77,  // 191: twg.v1.Sink.ReadTable:output_type -> twg.v1.TableValues
+	93,  // 192: twg.v1.OffsetStore.Acquire:output_type -> twg.v1.AcquireResponse
+	97,  // 193: twg.v1.OffsetStore.Coverage:output_type -> twg.v1.CoverageResponse
+	100, // 194: twg.v1.OffsetStore.Cursors:output_type -> twg.v1.CursorsResponse
+	103, // 195: twg.v1.OffsetStore.Record:output_type -> twg.v1.RecordResponse
+	105, // 196: twg.v1.OffsetStore.Floors:output_type -> twg.v1.FloorsResponse
+	109, // 197: twg.v1.OffsetStore.Windows:output_type -> twg.v1.WindowsResponse
+	111, // 198: twg.v1.OffsetStore.PlanWindows:output_type -> twg.v1.PlanWindowsResponse
+	113, // 199: twg.v1.OffsetStore.ClaimWindow:output_type -> twg.v1.ClaimWindowResponse
+	115, // 200: twg.v1.OffsetStore.RenewWindow:output_type -> twg.v1.RenewWindowResponse
+	117, // 201: twg.v1.OffsetStore.CompleteWindow:output_type -> twg.v1.CompleteWindowResponse
+	125, // 202: twg.v1.OffsetStore.Streams:output_type -> twg.v1.StreamsResponse
+	128, // 203: twg.v1.OffsetStore.Prune:output_type -> twg.v1.PruneResponse
+	119, // 204: twg.v1.OffsetStore.ClaimWindows:output_type -> twg.v1.ClaimWindowsResponse
+	122, // 205: twg.v1.OffsetStore.RenewWindows:output_type -> twg.v1.RenewWindowsResponse
+	117, // 206: twg.v1.OffsetStore.CompleteWindows:output_type -> twg.v1.CompleteWindowResponse
+	183, // [183:207] is the sub-list for method output_type
+	159, // [159:183] is the sub-list for method input_type
+	159, // [159:159] is the sub-list for extension type_name
+	159, // [159:159] is the sub-list for extension extendee
+	0,   // [0:159] is the sub-list for field type_name
 }
 
 func init() { file_twg_v1_twg_proto_init() }

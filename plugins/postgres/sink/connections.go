@@ -30,6 +30,12 @@ func (s Settings) mostConnections() int {
 	return cmp.Or(s.Connections, min(perCore*cores, mostByDefault))
 }
 
+// asSecondary returns the settings of a sink that adds no connections by itself.
+func (s Settings) asSecondary() Settings {
+	s.Connections = max(s.Connections, 1)
+	return s
+}
+
 // family is the same for topics whose rows may replace each other. Only those need one
 // connection to keep their order of arrival.
 func (c *config) family(topic string) string {

@@ -19,3 +19,20 @@ func TestMemoryFollowsSettings(t *testing.T) {
 		t.Errorf("one connection %+v, two %+v", one, two)
 	}
 }
+
+func TestASecondaryIsPlannedWithTheConnectionsThatItOpens(t *testing.T) {
+	contracts := []sdk.Contract{{Name: "c", Columns: []sdk.Column{{Name: "id", Type: sdk.Type{Kind: sdk.TypeInt64}}}}}
+	for _, mode := range []string{"", `,"mode":"append"`} {
+		with := func(more string) sdk.Capabilities {
+			caps, diags := New().Configure(sdk.NewSettings([]byte(`{"dsn":"postgres://u@127.0.0.1/d","table":"t"` + mode + more + "}")).WithContracts(contracts))
+			if diags.HasErrors() {
+				t.Fatal(diags)
+			}
+			return caps
+		}
+		unset, one, three := with(""), with(`,"connections":1`), with(`,"connections":3`)
+		if unset.SecondaryMemory != one.Memory || three.SecondaryMemory != three.Memory {
+			t.Errorf("%s: got %+v and %+v, want %+v and %+v", mode, unset.SecondaryMemory, three.SecondaryMemory, one.Memory, three.Memory)
+		}
+	}
+}

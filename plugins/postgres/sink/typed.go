@@ -38,7 +38,7 @@ func (c *config) capabilities() sdk.Capabilities {
 	}
 	caps.Bulk = false
 	caps.Shapes, caps.Replayable, caps.KeepsRefused, caps.Upserts = []sdk.Shape{sdk.ShapeTable}, false, true, c.typed.Upsert
-	caps.Memory, caps.ReadsTables = c.set.typedMemory(), true
+	caps.Memory, caps.SecondaryMemory, caps.ReadsTables = c.set.typedMemory(), c.set.asSecondary().typedMemory(), true
 	for _, table := range c.typed.Tables() {
 		if table != c.typed.Pattern.Table {
 			name := append(slices.Clone(c.name[:len(c.name)-1]), table)
