@@ -75,10 +75,11 @@ func (a *assignments) add(src *source, as []sdk.Assignment) {
 	}
 	streams := make([]*stream, len(as))
 	for i, next := range as {
+		streams[i] = &stream{key: next.Stream, assignment: next, began: sdk.NoPosition, idle: time.Now(), end: -1, target: -1}
 		if old := a.streams[next.Stream]; old != nil {
 			a.drop(old)
+			streams[i].strays = slices.Clone(old.strays)
 		}
-		streams[i] = &stream{key: next.Stream, assignment: next, began: sdk.NoPosition, idle: time.Now(), end: -1, target: -1}
 		a.streams[next.Stream], a.byKey[next.Stream] = streams[i], streams[i]
 	}
 	a.start(src, streams, false)
@@ -115,10 +116,12 @@ func (a *assignments) dropLost(runs []uint64) {
 	a.drop(lost...)
 }
 
+const msgGivenUp = "the source no longer has the stream"
+
 // giveUp drops a stream that the source no longer has. It is assigned again if the
 // source gets it back.
 func (a *assignments) giveUp(st *stream, err error) {
-	a.log.Info("the source no longer has the stream", "stream", st.key.String(), "error", err)
+	a.log.Info(msgGivenUp, "stream", st.key.String(), "error", err)
 	a.drop(st)
 }
 

@@ -41,8 +41,7 @@ func (s *starter) fencedAtStart(err error) error {
 	if s.cfg.storeManaged() {
 		return sdk.Errorf(sdk.KindFatal, "record what the start skips", "%w", s.takenOver(s.names[0].Stream, err.Error()))
 	}
-	s.proving = true
-	clear(s.epochs)
+	s.proving, s.epochs = true, map[sdk.Stream]sdk.Epoch{}
 	if s.fences = recentFences(s.fences); len(s.fences) >= maxFences {
 		return sdk.Errorf(sdk.KindFatal, "record what the start skips", "fenced %d times within a minute: two hosts believe that they own %s; stop one of them: %v", len(s.fences), s.names[0].Stream, err)
 	}

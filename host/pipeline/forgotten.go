@@ -56,7 +56,7 @@ func (s *starter) inheritNames(ctx context.Context, lookup offsetstore.Lookup) e
 func (s *starter) heldFromEarliest(ctx context.Context, heirs map[sdk.Stream]offsetstore.Name) (map[sdk.Stream]bool, error) {
 	earliest, err := s.earliestOf(ctx, heirs)
 	if err != nil {
-		return nil, fmt.Errorf("resolve the earliest positions: %w", err)
+		return nil, fmt.Errorf("resolve the earliest positions: %w", sourceError{err})
 	}
 	whole := map[sdk.Stream]bool{}
 	appending := slices.DeleteFunc(slices.Clone(s.cfg.Secondaries), func(x Secondary) bool { return x.Caps.Upserts }) // those list all from 0

@@ -11,7 +11,6 @@ import (
 
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
-	"github.com/twg-io/twg/sdk/ledger"
 )
 
 // ownedSource is a fakeSource whose calls a test may refuse, and whose commits
@@ -20,7 +19,8 @@ type ownedSource struct {
 	fakeSource
 	refuseCommit func(sdk.Mark) error
 	refuseStart  func([]sdk.Start) error
-	resolveErr   func() error
+	refuseDrop   func([]uint64) error
+	resolveErr   func([]sdk.Query) error
 	takes        time.Duration // a commit
 	commits, max atomic.Int32  // under way, and the most of them
 }
@@ -59,9 +59,18 @@ func (r ownedReader) Start(ctx context.Context, sts []sdk.Start) error {
 	return r.Reader.Start(ctx, sts)
 }
 
+func (r ownedReader) Drop(ctx context.Context, runs []uint64) error {
+	if r.s.refuseDrop != nil {
+		if err := r.s.refuseDrop(runs); err != nil {
+			return err
+		}
+	}
+	return r.Reader.Drop(ctx, runs)
+}
+
 func (r ownedReader) Resolve(ctx context.Context, qs []sdk.Query) ([]sdk.Resolved, error) {
 	if r.s.resolveErr != nil {
-		if err := r.s.resolveErr(); err != nil {
+		if err := r.s.resolveErr(qs); err != nil {
 			return nil, err
 		}
 	}
@@ -110,7 +119,7 @@ func TestRetriesOfAStartKeepTheirEpochs(t *testing.T) {
 		topic, sink := newTopic(2, 30), &fakeSink{store: newStore()}
 		cfg := config(topic, sink)
 		tries := 0
-		cfg.Source = &ownedSource{fakeSource: fakeSource{topic: topic}, resolveErr: func() error {
+		cfg.Source = &ownedSource{fakeSource: fakeSource{topic: topic}, resolveErr: func([]sdk.Query) error {
 			if tries++; tries < 5 {
 				return errors.New("no leader")
 			}
@@ -163,22 +172,8 @@ func TestGapWhoseVoidIsFenced(t *testing.T) {
 		topic.starts[part(0)], topic.committed[part(0)] = 20, 10
 		cfg := config(topic, sink)
 		cfg.OnGap = GapContinue
-		src := &ownedSource{fakeSource: fakeSource{topic: topic}}
-		src.refuseCommit = func(m sdk.Mark) error {
-			if r := src.reader(); r.hasOther(m) {
-				return errGone
-			}
-			return nil
-		}
-		cfg.Source = src
-		records := 0
-		sink.onRecord = func() {
-			if records++; records == 1 {
-				e := sink.store.raw(part(0)).Epoch
-				e.Number++
-				sink.store.book(part(0), ledger.Delta{Epoch: e})
-			}
-		}
+		cfg.Source = strictSource(topic)
+		fenceFirstRecord(sink)
 		if _, err := run(t, cfg); err != nil {
 			t.Fatal(err)
 		}

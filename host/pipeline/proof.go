@@ -34,7 +34,7 @@ func (s *starter) proveOwnership(ctx context.Context) error {
 	}
 	for _, err := range s.owner.commits.commit(ctx, s.src.reader, s.proofs) {
 		if err != nil {
-			return fmt.Errorf("prove that the source still owns its streams: %w", err)
+			return fmt.Errorf("prove that the source still owns its streams: %w", sourceError{err})
 		}
 	}
 	proofs := s.proofs

@@ -2,7 +2,6 @@ package pipeline
 
 import (
 	"cmp"
-	"context"
 	"time"
 
 	"github.com/twg-io/twg/host/ackgate"
@@ -67,12 +66,12 @@ func (a *assignments) endRuns(streams ...*stream) {
 		a.runsEnded(ended)
 	}
 	for _, st := range ended {
+		st.strays = append(st.strays, st.run)
 		st.run, st.idle = 0, cmp.Or(st.idle, time.Now())
 	}
 }
 
-// restart ends a stream's run and starts a new one. The source drops the old run
-// first, because it would otherwise refuse a proof of ownership.
+// restart ends a stream's run and starts a new one.
 func (a *assignments) restart(st *stream, prove bool) { a.restartAfter(st, prove, nil) }
 
 // restartAfter is restart, delayed until ready is closed unless ready is nil.
@@ -84,11 +83,7 @@ func (a *assignments) restartAfter(st *stream, prove bool, ready <-chan struct{}
 		return // the next source assigns it again
 	}
 	a.wg.Go(func() {
-		ctx, cancel := context.WithTimeout(src.life, closeTimeout)
-		defer cancel()
-		if err := src.reader.Drop(ctx, []uint64{run}); err != nil {
-			a.log.Debug("drop", "error", err)
-		}
+		_ = src.drop(run) // stops its batches early; the starter makes sure of it
 		if ready != nil {
 			select {
 			case <-ready:

@@ -158,14 +158,17 @@ type simEars struct {
 	who string
 }
 
-func (simEars) Enabled(_ context.Context, l slog.Level) bool { return l >= slog.LevelError }
+func (simEars) Enabled(_ context.Context, l slog.Level) bool { return l >= slog.LevelInfo }
 func (e simEars) WithAttrs([]slog.Attr) slog.Handler         { return e }
 func (e simEars) WithGroup(string) slog.Handler              { return e }
 
 // Handle hears of positions ahead of raw, which there are only where raw was
 // restored, or where the broker has mixed up two topics.
 func (e simEars) Handle(_ context.Context, r slog.Record) error {
-	if !strings.Contains(r.Message, "ahead of what the sink holds") {
+	if r.Message == msgGivenUp {
+		e.checkGivenUp(r)
+	}
+	if r.Level < slog.LevelError || !strings.Contains(r.Message, "ahead of what the sink holds") {
 		return nil
 	}
 	e.s.mu.Lock()

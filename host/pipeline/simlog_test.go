@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/twg-io/twg/sdk"
 )
@@ -24,11 +25,12 @@ type simLog struct {
 	mark      simMark
 	under     *simStream // the name that was committed; nil: raw may lack what was
 	// stale is what was committed of the topic before that had this name.
-	stale     int64
-	staleMark simMark
-	owner     *simReader
-	run       uint64 // the owner's; 0: none
-	deleted   bool
+	stale      int64
+	staleMark  simMark
+	owner      *simReader
+	assignedAt time.Time
+	run        uint64 // the owner's; 0: none
+	deleted    bool
 
 	seen  bool // it was started since the broker names it
 	names []*simStream

@@ -85,10 +85,11 @@ const (
 	flushing  = "flush"
 	overWire  = "wire"
 	onParquet = "parquet"
+	churning  = "churn"
 )
 
 // kinds take turns, one a seed.
-var kinds = []string{rawFirst, single, cutLogs, overWire, rawFirst, flushing, onParquet}
+var kinds = []string{rawFirst, single, cutLogs, overWire, rawFirst, flushing, onParquet, churning}
 
 // shape makes a world one of its kind. The lock is held.
 func (s *sim) shape(pr *simProfile) {
@@ -100,6 +101,11 @@ func (s *sim) shape(pr *simProfile) {
 		if pr.storeless = !pr.named && s.roll("kind", 3) == 0; pr.storeless {
 			pr.files = false
 		}
+	case churning:
+		pr.named, pr.files, pr.violent, pr.idle = false, false, false, false
+		pr.hosts, pr.rare, pr.slow, pr.burst, pr.beat = max(pr.hosts, 2), 1, 400*time.Millisecond, 3, time.Second
+		pr.lanes = s.roll("kind", 2)
+		pr.storeless = pr.lanes == 0 && s.roll("kind", 2) == 0
 	case cutLogs:
 		pr.lanes, pr.named, pr.files, pr.orderly = 0, false, false, true
 		pr.forgets = s.roll("kind", 3) == 0

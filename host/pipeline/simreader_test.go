@@ -88,7 +88,7 @@ func (r *simReader) group() {
 			if r.s.faultNow(who, 12, "shelved") {
 				r.shelve(who)
 			}
-		case r.s.faultNow(who, 12, "revoked"):
+		case r.s.faultNow(who, 12, "revoked") || r.s.churnFault(who, "revoked"):
 			r.revoke(who)
 		case r.s.faultNow(who, 20, "lost"):
 			r.lose(who)
@@ -123,7 +123,7 @@ func (r *simReader) assign(who string) {
 		if p.owner != nil {
 			r.s.did["moved to another host"]++
 		}
-		p.owner, p.run = r, 0
+		p.owner, p.run, p.assignedAt = r, 0, time.Now()
 		r.s.step("assigned", who, p, p.committed, p.end)
 		as = append(as, p.assignment())
 	}
@@ -244,7 +244,7 @@ func (r *simReader) Resolve(ctx context.Context, qs []sdk.Query) (out []sdk.Reso
 }
 
 func (r *simReader) Start(ctx context.Context, sts []sdk.Start) error {
-	return r.h.call(ctx, "start", func() error {
+	err := r.h.call(ctx, "start", func() error {
 		for _, st := range sts {
 			if r.closed || !r.owns(r.s.log(st.Stream)) {
 				return sdk.Errorf(sdk.KindFenced, "start", "not assigned")
@@ -255,6 +255,10 @@ func (r *simReader) Start(ctx context.Context, sts []sdk.Start) error {
 		}
 		return nil
 	})
+	if r.s.churnFault(r.h.name+"/start", "a start's answer was lost") {
+		return context.DeadlineExceeded
+	}
+	return err
 }
 
 // begin starts a run: never above raw's first hole, and never below what was
@@ -303,6 +307,9 @@ func (r *simReader) Commit(ctx context.Context, ms []sdk.Mark) []error {
 func (r *simReader) Drop(ctx context.Context, runs []uint64) error {
 	if err := r.h.pass(ctx); err != nil {
 		return err
+	}
+	if r.s.churnFault(r.h.name+"/drop", "a drop failed") {
+		return context.DeadlineExceeded
 	}
 	r.s.mu.Lock()
 	for _, id := range runs {

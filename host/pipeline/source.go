@@ -61,6 +61,12 @@ func (s *source) grant(n int64) {
 	s.credit.add(n)
 }
 
+func (s *source) drop(runs ...uint64) error {
+	ctx, cancel := context.WithTimeout(s.life, closeTimeout)
+	defer cancel()
+	return s.reader.Drop(ctx, runs)
+}
+
 // fail ends the source. It is safe to call from any goroutine.
 func (s *source) fail(err error) {
 	s.failOnce.Do(func() {

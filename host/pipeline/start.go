@@ -26,6 +26,7 @@ type starter struct {
 	gaps       []*sdk.Gap
 	keys       []sdk.Stream
 	successors []sdk.Stream
+	strays     []uint64
 
 	// proving is set after a fence: before acquiring again, the source must show
 	// that it still owns the streams by committing proofs.
@@ -35,7 +36,7 @@ type starter struct {
 
 	// What the steps have found out.
 	names   []offsetstore.Name
-	epochs  map[sdk.Stream]sdk.Epoch // by the store's name
+	epochs  map[sdk.Stream]sdk.Epoch // by the store's name; shared after a split, so used only in turn
 	covered []*coverage.Set
 	holes   map[*stream]int64 // the first hole in each stream's coverage
 	cursors map[sdk.Stream]sdk.Cursor
@@ -45,13 +46,17 @@ type starter struct {
 // start starts a group of streams together.
 func (a *assignments) start(src *source, streams []*stream, prove bool) {
 	s := &starter{env: a.env, owner: a, src: src, streams: streams, proving: prove, epochs: map[sdk.Stream]sdk.Epoch{}, holes: map[*stream]int64{}}
-	for _, st := range streams {
-		st.starter = s
-	}
-	a.wg.Go(func() { s.run(src.life, prove) })
+	s.launch()
 }
 
-func (s *starter) run(ctx context.Context, delayed bool) {
+func (s *starter) launch() {
+	for _, st := range s.streams {
+		st.starter = s
+	}
+	s.wg.Go(func() { s.run(s.src.life) })
+}
+
+func (s *starter) run(ctx context.Context) {
 	select {
 	case <-s.src.opened:
 	case <-ctx.Done():
@@ -59,7 +64,7 @@ func (s *starter) run(ctx context.Context, delayed bool) {
 	}
 	var failure error
 	for fails := 0; ctx.Err() == nil; fails++ {
-		if (fails > 0 || delayed) && !pause(ctx, s.cfg.sinkBackoff().Delay(fails+1)) {
+		if (fails > 0 || s.proving) && !pause(ctx, s.cfg.sinkBackoff().Delay(fails+1)) {
 			return
 		}
 		if !s.refresh(ctx) {
@@ -70,33 +75,55 @@ func (s *starter) run(ctx context.Context, delayed bool) {
 		}
 		err := s.try(ctx)
 		s.box.post(func() { s.noteAttempt(err) })
-		if err == nil || ctx.Err() != nil || errors.Is(err, errNothingToStart) {
-			return
-		}
-		switch sdk.KindOf(err) {
-		case sdk.KindFatal:
-			s.box.post(func() { s.halt(err) })
-			return
-		case sdk.KindFenced: // the source no longer has them all
-			s.box.post(func() { s.split(err) })
+		if ctx.Err() != nil || s.endsWith(err, fails) {
 			return
 		}
 		failure = err
 	}
 }
 
-func (s *starter) try(ctx context.Context) error {
-	if err := s.proveOwnership(ctx); err != nil {
-		return err
+// endsWith acts on an attempt's result, and reports whether s is done.
+func (s *starter) endsWith(err error, retries int) bool {
+	switch {
+	case err == nil || errors.Is(err, errNothingToStart):
+	case sdk.KindOf(err) == sdk.KindFatal:
+		s.box.post(func() { s.halt(err) })
+	case disowned(err):
+		s.box.post(func() { s.splitByStream(err) })
+	case fromSource(err) && retries >= retriesTogether && s.spansTopics():
+		s.box.post(s.splitByTopic)
+	default:
+		return false
 	}
-	// Starters take turns and then recheck their streams. A stale one would
-	// otherwise fence or replace a newer run in this same process.
+	return true
+}
+
+func (s *starter) try(ctx context.Context) error {
+	dropErr := s.dropStrays(ctx)
+	err := s.proveOwnership(ctx)
+	if err == nil {
+		err = s.inTurn(ctx, s.acquireAndBegin)
+	}
+	if dropErr != nil && disowned(err) && len(s.streams) == 1 { // a stray run may be all that the source objects to
+		return sdk.Errorf(sdk.KindRetryable, "drop earlier runs", "%w", dropErr)
+	}
+	return err
+}
+
+// inTurn runs f while no other starter is active.
+func (s *starter) inTurn(ctx context.Context, f func(context.Context) error) error {
 	select {
 	case s.owner.starting <- struct{}{}:
 		defer func() { <-s.owner.starting }()
+		return f(ctx)
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+}
+
+// acquireAndBegin rechecks its streams first. A stale starter would otherwise fence
+// or replace a newer run in this same process.
+func (s *starter) acquireAndBegin(ctx context.Context) error {
 	if !s.refresh(ctx) {
 		return errNothingToStart
 	}
@@ -125,7 +152,7 @@ func (s *starter) noteAttempt(err error) {
 			continue
 		}
 		if st.startErr = err; err == nil {
-			st.idle = time.Time{}
+			st.idle, st.strays = time.Time{}, nil // Start has replaced any earlier run
 		}
 	}
 }
@@ -136,10 +163,10 @@ func (s *starter) refresh(ctx context.Context) bool {
 	reply := make(chan struct{})
 	s.box.post(func() {
 		s.streams = slices.DeleteFunc(slices.Clone(s.streams), func(st *stream) bool { return !s.owns(st) })
-		s.assigned, s.ownCommits, s.gaps, s.proofs, s.keys, s.successors = nil, nil, nil, nil, nil, nil
+		s.assigned, s.ownCommits, s.gaps, s.proofs, s.keys, s.successors, s.strays = nil, nil, nil, nil, nil, nil, nil
 		for _, st := range s.streams {
 			s.assigned, s.ownCommits, s.gaps = append(s.assigned, st.assignment), append(s.ownCommits, st.ownCommit()), append(s.gaps, st.gap)
-			s.keys, s.successors = append(s.keys, st.key), append(s.successors, st.successor)
+			s.keys, s.successors, s.strays = append(s.keys, st.key), append(s.successors, st.successor), append(s.strays, st.strays...)
 			if c, ok := s.proof(st); ok {
 				s.proofs = append(s.proofs, c)
 			}
@@ -157,19 +184,4 @@ func (s *starter) refresh(ctx context.Context) bool {
 // owns reports, on the loop, whether s is still responsible for starting st.
 func (s *starter) owns(st *stream) bool {
 	return s.owner.isCurrent(st) && st.starter == s && !s.stopping()
-}
-
-// split, on the loop, finds out which streams the source no longer has: each
-// is tried alone, and one that fails alone is given up until it is assigned
-// again.
-func (s *starter) split(err error) {
-	for _, st := range s.streams {
-		switch {
-		case !s.owns(st):
-		case len(s.streams) == 1:
-			s.owner.giveUp(st, err)
-		default:
-			s.owner.start(s.src, []*stream{st}, s.proving)
-		}
-	}
 }

@@ -30,7 +30,7 @@ func (s *starter) decide(ctx context.Context) error {
 	}
 	got, err := s.src.reader.Resolve(ctx, queries)
 	if err != nil {
-		return fmt.Errorf("resolve start positions: %w", err)
+		return fmt.Errorf("resolve start positions: %w", sourceError{err})
 	}
 	for _, i := range asked {
 		at := sdk.NoPosition
@@ -40,7 +40,7 @@ func (s *starter) decide(ctx context.Context) error {
 			}
 		}
 		if at < 0 {
-			return sdk.Errorf(sdk.KindRetryable, "resolve start positions", "the source gave none for %s", s.assigned[i].Stream)
+			return sourceError{fmt.Errorf("resolve start positions: the source gave none for %s", s.assigned[i].Stream)}
 		}
 		s.plan[i] = s.plan[i].Resolved(at)
 	}

@@ -30,7 +30,7 @@ func (s *starter) begin(ctx context.Context) error {
 	}
 	if err != nil {
 		s.box.post(func() { s.unregister() })
-		return fmt.Errorf("start streams: %w", err)
+		return fmt.Errorf("start streams: %w", sourceError{err})
 	}
 	return nil
 }

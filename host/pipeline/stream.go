@@ -17,6 +17,7 @@ type stream struct {
 
 	starter  *starter  // the only one that may start it
 	startErr error     // why the latest attempt failed
+	strays   []uint64  // ended runs that the source may still have
 	idle     time.Time // when reading stopped; zero while it is read
 
 	run   uint64 // 0 until started

@@ -64,7 +64,8 @@ func TestWorld(t *testing.T) {
 // essentials happen in every long run; a world that has lost one shows less than it claims.
 var essentials = []string{"revoked", "lost", "gap", "source failed", "fenced", "a stranger acquired", "put out of its group", "stopped", "kill -9",
 	"sink died before the write", "sink died before its receipt", "transaction rolled back", "part of a span", "raw's power cut", "sink killed",
-	"cut noticed", "set aside", "pruned", "secondary down", "secondary refused for now", "secondary died before the flush", "group replayed"}
+	"cut noticed", "set aside", "pruned", "secondary down", "secondary refused for now", "secondary died before the flush", "group replayed",
+	"a start's answer was lost", "a drop failed"}
 
 // The world notices a flaw, soon. Its own flaws are here; test/mutants.sh builds
 // the product with others.
