@@ -175,11 +175,11 @@ func responseCommitKey(t *kmsg.OffsetCommitResponseTopic, p int32) partition {
 // commitFailed says what the host can do about a mark that was not stored, and
 // whether it is worth another attempt right away.
 func (r *reader) commitFailed(s sdk.Stream, err error) (retry bool, _ error) {
-	kind, p := sdk.KindRetryable, partition{s.Topic, s.Partition}
+	p := partition{s.Topic, s.Partition}
 	switch {
 	case errors.Is(err, kerr.UnknownMemberID), errors.Is(err, kerr.FencedMemberEpoch):
-		// This member is not in the group. The runs are about to be lost.
-		kind = sdk.KindFenced
+		// This member is not in the group. It may join again and keep the stream
+		// without losing it in between, so this is no fence.
 	case errors.Is(err, kerr.UnknownTopicID), errors.Is(err, kerr.UnknownTopicOrPartition):
 		// The topic is another one, and the runs are about to be lost; or the
 		// coordinator has not heard of it yet, and this member still owns it: a
@@ -197,7 +197,7 @@ func (r *reader) commitFailed(s sdk.Stream, err error) (retry bool, _ error) {
 		}
 		retry = ruleFor(err) == outage
 	}
-	e := sdk.Errorf(kind, "commit "+s.String(), "%w", err)
+	e := sdk.Errorf(sdk.KindRetryable, "commit "+s.String(), "%w", err)
 	e.Scope = sdk.ScopeRun
 	return retry, e
 }

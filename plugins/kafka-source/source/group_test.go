@@ -206,6 +206,9 @@ func TestResolve(t *testing.T) {
 	if _, err := h.reader.Resolve(t.Context(), []sdk.Query{{Stream: s, At: sdk.StartLatest}}); sdk.KindOf(err) != sdk.KindRetryable {
 		t.Errorf("brokers that do not know the topic at the moment: %v, want it retryable", err)
 	}
+	if _, err := h.reader.Resolve(t.Context(), []sdk.Query{{Stream: other, At: sdk.StartLatest}}); sdk.KindOf(err) != sdk.KindFenced {
+		t.Errorf("a stream that is neither known nor assigned: %v, want it fenced", err)
+	}
 	behind.Remove()
 	if _, err := h.reader.Resolve(t.Context(), []sdk.Query{{Stream: s}}); sdk.KindOf(err) != sdk.KindFatal {
 		t.Errorf("no position at all: %v, want it fatal", err)
@@ -342,8 +345,8 @@ func TestCommitErrors(t *testing.T) {
 		{kerr.CoordinatorLoadInProgress, 2, 0},
 		{kerr.NotCoordinator, 1, 0},
 		{kerr.StaleMemberEpoch, 2, 0},
-		{kerr.FencedMemberEpoch, 1, sdk.KindFenced},
-		{kerr.UnknownMemberID, 1, sdk.KindFenced},
+		{kerr.FencedMemberEpoch, 1, sdk.KindRetryable},
+		{kerr.UnknownMemberID, 1, sdk.KindRetryable},
 		{kerr.GroupAuthorizationFailed, 1, sdk.KindRetryable},
 		{kerr.TopicAuthorizationFailed, 1, sdk.KindRetryable},
 		{kerr.OffsetMetadataTooLarge, 1, sdk.KindFatal},

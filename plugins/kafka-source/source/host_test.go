@@ -3,6 +3,7 @@ package source
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -10,6 +11,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/twg-io/twg/sdk"
 )
@@ -247,7 +250,8 @@ func (h *host) Batch(ctx context.Context, b *sdk.Batch) error {
 	b.Release()
 	if commit {
 		for _, err := range reader.Commit(ctx, marks) {
-			if h.brokersGo && sdk.KindOf(err) == sdk.KindRetryable {
+			evicted := errors.Is(err, kerr.UnknownMemberID) || errors.Is(err, kerr.FencedMemberEpoch)
+			if evicted || h.brokersGo && sdk.KindOf(err) == sdk.KindRetryable {
 				continue // the next batch's commit says more
 			}
 			if err != nil && sdk.KindOf(err) != sdk.KindFenced && ctx.Err() == nil {

@@ -149,7 +149,7 @@ func (r *reader) resolved(queries []sdk.Query, answers map[partition]answer) ([]
 		}
 		if id != q.Stream {
 			r.wantMetadata() // so that the stream that it is now gets announced
-			return nil, notAssigned("resolve", q.Stream)
+			return nil, sdk.Errorf(sdk.KindRetryable, "resolve "+q.Stream.String(), "the brokers have another topic of that name")
 		}
 		a := answers[p]
 		if fatal := r.judgeAnswer(p, a.err); fatal != nil {

@@ -122,8 +122,17 @@ func (r *reader) newSender() *sender {
 }
 
 // Resolve implements sdk.Reader.
-func (r *reader) Resolve(ctx context.Context, q []sdk.Query) ([]sdk.Resolved, error) {
-	return r.resolve(ctx, q)
+func (r *reader) Resolve(ctx context.Context, queries []sdk.Query) ([]sdk.Resolved, error) {
+	positions, err := r.resolve(ctx, queries)
+	if sdk.KindOf(err) != sdk.KindRetryable {
+		return positions, err
+	}
+	for _, q := range queries {
+		if !r.table.offers(q.Stream) { // the host has no other way to learn that
+			return nil, notAssigned("resolve", q.Stream)
+		}
+	}
+	return nil, err
 }
 
 // Start implements sdk.Reader.

@@ -28,6 +28,7 @@ type stream struct {
 	// announced: the host was told. A stream that is not announced has no
 	// identity yet.
 	announced bool
+	leaving   bool // it is being revoked
 	run       *run // nil: waits for a Start
 	// name is what the host's store calls it, since it was started last.
 	name sdk.Stream
@@ -103,6 +104,8 @@ func comparePartitions(a, b partition) int {
 	return int(a.num) - int(b.num)
 }
 
+// notAssigned makes the host give a stream up until it is announced again. It is
+// therefore only for one that has left the table, or is certain to.
 func notAssigned(op string, s sdk.Stream) error {
 	e := sdk.Errorf(sdk.KindFenced, op+" "+s.String(), "it is not assigned to this source (any more)")
 	e.Scope = sdk.ScopeRun

@@ -87,7 +87,7 @@ func (t *table) announce(p partition, id sdk.Stream, topicID [16]byte, parts int
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	s := t.owned[p]
-	if s == nil || s.announced {
+	if s == nil || s.announced || s.leaving {
 		return false
 	}
 	*s = stream{id: id, topicID: topicID, parts: parts, announced: true}
@@ -101,7 +101,7 @@ func (t *table) start(starts []sdk.Start, histories []history) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, st := range starts {
-		if s := t.find(st.Stream); s == nil || s.id != st.Stream {
+		if !t.startable(st.Stream) {
 			return notAssigned("start", st.Stream)
 		}
 		if t.runs[st.Run] != nil || t.ended.has(st.Run) {
@@ -121,6 +121,19 @@ func (t *table) start(starts []sdk.Start, histories []history) error {
 	}
 	t.notify()
 	return nil
+}
+
+// startable excludes a stream that is being revoked, since the host would not be told
+// of its new run's end. The caller holds mu.
+func (t *table) startable(id sdk.Stream) bool {
+	s := t.find(id)
+	return s != nil && s.id == id && !s.leaving
+}
+
+func (t *table) offers(id sdk.Stream) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.startable(id)
 }
 
 // find returns the announced stream that goes by a name. The caller holds mu.
@@ -186,6 +199,7 @@ func (t *table) halt(parts map[string][]int32) []uint64 {
 	defer t.mu.Unlock()
 	var ids []uint64
 	t.each(parts, func(_ partition, s *stream) {
+		s.leaving = true
 		if s.run != nil {
 			s.run.over = true
 			ids = append(ids, s.run.id)
@@ -241,7 +255,7 @@ func (t *table) replace(topic string, id [16]byte) []uint64 {
 			ids = append(ids, s.run.id)
 			t.end(s)
 		}
-		t.owned[p] = &stream{}
+		t.owned[p] = &stream{leaving: s.leaving}
 	}
 	if ids != nil {
 		t.notify()

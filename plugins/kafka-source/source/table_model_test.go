@@ -51,7 +51,7 @@ func only(p int32) map[string][]int32 { return map[string][]int32{"t": {p}} }
 func (m *tableModel) end(p int32) {
 	if x := m.parts[p]; x.run != 0 {
 		m.dead = append(m.dead, sdk.Mark{Stream: modelName(p, x.name), Run: x.run, Next: 1})
-		x.run, x.revoking = 0, false
+		x.run = 0
 	}
 }
 
@@ -65,7 +65,7 @@ func (m *tableModel) step(t *rapid.T) {
 	case "announce":
 		inc := rapid.ByteRange(1, 2).Draw(t, "incarnation")
 		ok := m.t.announce(partition{"t", p}, modelStream(p, inc), [16]byte{inc}, modelParts)
-		if want := x.owned && !x.announced; ok != want {
+		if want := x.owned && !x.announced && !x.revoking; ok != want {
 			t.Fatalf("announce %d: %t, want %t", p, ok, want)
 		} else if ok {
 			x.announced, x.incarnation, x.name = true, inc, "-"
@@ -81,7 +81,7 @@ func (m *tableModel) step(t *rapid.T) {
 		}
 	case "revoke":
 		m.sameRuns(t, m.t.halt(only(p)), x.run)
-		x.revoking = x.run != 0
+		x.revoking = x.owned
 	case "remove":
 		m.sameRuns(t, m.t.remove(only(p)), x.run)
 		m.end(p)
@@ -106,7 +106,7 @@ func (m *tableModel) start(t *rapid.T, p int32, x *partModel) {
 		st.KnownAs = modelName(p, name)
 	}
 	err := m.t.start([]sdk.Start{st}, make([]history, 1))
-	if ok := x.announced && x.incarnation == inc; ok != (err == nil) {
+	if ok := x.announced && x.incarnation == inc && !x.revoking; ok != (err == nil) {
 		t.Fatalf("start %d of incarnation %d: %v", p, inc, err)
 	} else if ok {
 		m.end(p)
@@ -122,7 +122,7 @@ func (m *tableModel) recreate(t *rapid.T, inc byte) {
 				want = append(want, x.run)
 			}
 			m.end(p)
-			*x = partModel{owned: true}
+			*x = partModel{owned: true, revoking: x.revoking}
 		}
 	}
 	slices.Sort(want)
