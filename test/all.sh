@@ -9,6 +9,8 @@ only "$@"
 
 # The code chooses the cases of property tests, so that a second run meets what the first did.
 export RAPID_SEED=${RAPID_SEED:-$(git grep -h '' -- '*.go' | cksum | cut -d' ' -f1)}
+# So does the host's code for the simulated world.
+export WORLD_SEED=${SEED:-$(cat host/*/*.go | cksum | cut -d' ' -f1)}
 
 layout() {
   local unformatted
@@ -54,9 +56,7 @@ kills_postgres() { faults -kills 5 -broker kafka -sink postgres -sleepers 4; }
 kills_raw_first() { faults -kills 10 -topology raw-first; }
 kills_typed() { faults -kills 6 -topology typed -mode upsert -sleepers 0; }
 
-# The host's code chooses the schedules, so that a second run meets what the first did.
-world_seed() { cat host/*/*.go | cksum | cut -d' ' -f1; }
-world() { GOGC=400 go test ./host/pipeline -run 'World$' -steps 100000 -seed "${SEED:-$(world_seed)}" -timeout 30m; }
+world() { GOGC=400 go test ./host/pipeline -run 'World$' -steps 100000 -timeout 30m; }
 mutants() { test/mutants.sh; }
 
 test/setup.sh

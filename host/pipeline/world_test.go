@@ -1,11 +1,14 @@
 package pipeline
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"maps"
+	"os"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -13,19 +16,21 @@ import (
 
 var (
 	steps = flag.Int("steps", 10_000, "steps of the simulated world, at least")
-	seed  = flag.Uint64("seed", 0, "the first schedule's seed; 0: a new one")
+	seed  = flag.Uint64("seed", 0, "the first schedule's seed; 0: WORLD_SEED, or a new one")
 	story = flag.String("story", "", "a file for all that happened in the last schedule")
 	kind  = flag.String("profile", "", "a kind of world (see kinds); empty: each in its turn")
 	bug   = flag.String("bug", "", "a flaw that the simulated world is to have; it must then fail")
 )
 
+func firstSeed() uint64 {
+	given, _ := strconv.ParseUint(os.Getenv("WORLD_SEED"), 10, 64)
+	return cmp.Or(*seed, given, uint64(time.Now().UnixNano()))
+}
+
 // All invariants in a world with everything in it (sim_test.go): schedules of
 // one seed after the other, until there were that many steps.
 func TestWorld(t *testing.T) {
-	first := *seed
-	if first == 0 {
-		first = uint64(time.Now().UnixNano())
-	}
+	first := firstSeed()
 	began, did, sum, digest, at := time.Now(), map[string]int{}, 0, uint64(0), first
 	for turns := at + uint64(min(len(kinds), 1+*steps/1000)); sum < *steps && !testing.Short() || at < turns; at++ {
 		x := simPlan{seed: at, kind: *kind, bug: *bug}
