@@ -121,7 +121,7 @@ const msgGivenUp = "the source no longer has the stream"
 // giveUp drops a stream that the source no longer has. It is assigned again if the
 // source gets it back.
 func (a *assignments) giveUp(st *stream, err error) {
-	a.log.Info(msgGivenUp, "stream", st.key.String(), "error", err)
+	a.log.Info(msgGivenUp, "stream", st.assignment.Stream.String(), "error", err)
 	a.drop(st)
 }
 

@@ -17,7 +17,7 @@ func (e simEars) checkGivenUp(r slog.Record) {
 	defer e.s.mu.Unlock()
 	for attr := range r.Attrs {
 		for _, p := range e.s.alive() {
-			if attr.Value.String() == p.key.String() && p.isSettledWith(e.who) {
+			if attr.Value.String() == p.at.String() && p.isSettledWith(e.who) {
 				e.s.wrong("INV4: %s gives up %s, which its source still has", e.who, p.name)
 			}
 		}
