@@ -3,7 +3,7 @@
 # and for quarantine and audit trail lanes.hcl.
 
 plugin_dir   = "./bin"
-memory_limit = "2GiB"
+memory_limit = "3GiB"
 
 # Health, metrics and twg top.
 admin {
