@@ -181,6 +181,9 @@ type Topic struct {
 	Presence Presence
 	// Reason says why it cannot be read, for people.
 	Reason string
+	// ReadElsewhere says that none of it will be assigned: other hosts have it, and
+	// have committed what was there.
+	ReadElsewhere bool
 }
 
 // Presence says whether a topic can be read.

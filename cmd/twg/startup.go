@@ -106,6 +106,8 @@ func (w watchedEvents) Assigned(ctx context.Context, as []sdk.Assignment) error 
 	return w.Events.Assigned(ctx, as)
 }
 
+func (w watchedEvents) Withdrawn(streams []sdk.Stream) { sdk.Withdraw(w.Events, streams) }
+
 func (w watchedEvents) Fail(err error) {
 	w.startup.failed("source", err)
 	w.Events.Fail(err)

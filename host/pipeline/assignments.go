@@ -116,6 +116,16 @@ func (a *assignments) dropLost(runs []uint64) {
 	a.drop(lost...)
 }
 
+func (a *assignments) dropWithdrawn(names []sdk.Stream) {
+	var streams []*stream
+	for _, name := range names {
+		if st := a.streams[name]; st != nil {
+			streams = append(streams, st)
+		}
+	}
+	a.drop(streams...)
+}
+
 const msgGivenUp = "the source no longer has the stream"
 
 // giveUp drops a stream that the source no longer has. It is assigned again if the

@@ -83,6 +83,10 @@ func (e *events) Revoking(ctx context.Context, runs []uint64, deadline time.Time
 
 func (e *events) Lost(runs []uint64) { e.post(func() { e.p.assigned.dropLost(runs) }) }
 
+func (e *events) Withdrawn(streams []sdk.Stream) {
+	e.post(func() { e.p.assigned.dropWithdrawn(streams) })
+}
+
 func (e *events) Gap(g sdk.Gap) { e.post(func() { e.p.assigned.handleGap(g) }) }
 
 func (e *events) Lag(lags []sdk.Lag) { e.post(func() { e.p.assigned.noteEnds(lags) }) }

@@ -168,6 +168,20 @@ func (r *simReader) revoke(who string) {
 		r.ev.Revoking(r.ctx, runs, time.Now().Add(r.s.within(who, 20*time.Second)))
 	}
 	r.disown(ps)
+	r.withdraw(who, ps)
+}
+
+// withdraw is left out half of the time, as by an older plugin.
+func (r *simReader) withdraw(who string, ps []*simStream) {
+	var streams []sdk.Stream
+	r.s.mu.Lock()
+	for _, p := range ps {
+		if r.s.kind == churning && r.s.roll(who+"/withdraw", 2) == 0 {
+			streams = append(streams, p.at)
+		}
+	}
+	r.s.mu.Unlock()
+	sdk.Withdraw(r.ev, streams)
 }
 
 // shelve gives up named streams, as a source with many files does, and announces them

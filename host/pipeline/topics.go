@@ -58,7 +58,7 @@ func (t *topics) any(p sdk.Presence) bool {
 
 // noneReadable reports whether no stream can be expected.
 func (t *topics) noneReadable() bool {
-	return len(t.list) > 0 && !t.any(sdk.TopicThere)
+	return len(t.list) > 0 && !slices.ContainsFunc(t.list, func(x sdk.Topic) bool { return x.Presence == sdk.TopicThere && !x.ReadElsewhere })
 }
 
 // doneWaiting reports whether a run that has caught up with its streams may end,

@@ -32,6 +32,8 @@ type explainingEvents struct {
 	proc *Process
 }
 
+func (e explainingEvents) Withdrawn(streams []sdk.Stream) { sdk.Withdraw(e.Events, streams) }
+
 func (e explainingEvents) Fail(err error) { e.Events.Fail(e.p.sessionBroke(e.proc, err)) }
 
 type supervisedReader struct {

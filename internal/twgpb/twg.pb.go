@@ -4400,8 +4400,10 @@ func (x *Revoking) GetDeadlineMs() int64 {
 }
 
 type Lost struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Runs          []uint64               `protobuf:"varint,1,rep,packed,name=runs,proto3" json:"runs,omitempty"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Runs  []uint64               `protobuf:"varint,1,rep,packed,name=runs,proto3" json:"runs,omitempty"`
+	// Streams that are no longer assigned, whether or not they were started.
+	Withdrawn     []*Stream `protobuf:"bytes,2,rep,name=withdrawn,proto3" json:"withdrawn,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4439,6 +4441,13 @@ func (*Lost) Descriptor() ([]byte, []int) {
 func (x *Lost) GetRuns() []uint64 {
 	if x != nil {
 		return x.Runs
+	}
+	return nil
+}
+
+func (x *Lost) GetWithdrawn() []*Stream {
+	if x != nil {
+		return x.Withdrawn
 	}
 	return nil
 }
@@ -4630,7 +4639,9 @@ type TopicState struct {
 	Topic    []byte                 `protobuf:"bytes,1,opt,name=topic,proto3" json:"topic,omitempty"`
 	Presence TopicPresence          `protobuf:"varint,2,opt,name=presence,proto3,enum=twg.v1.TopicPresence" json:"presence,omitempty"`
 	// Why it cannot be read, for people.
-	Reason        string `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
+	Reason string `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
+	// None of it will be assigned: other hosts have it, and have committed what was there.
+	ReadElsewhere bool `protobuf:"varint,4,opt,name=read_elsewhere,json=readElsewhere,proto3" json:"read_elsewhere,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4684,6 +4695,13 @@ func (x *TopicState) GetReason() string {
 		return x.Reason
 	}
 	return ""
+}
+
+func (x *TopicState) GetReadElsewhere() bool {
+	if x != nil {
+		return x.ReadElsewhere
+	}
+	return false
 }
 
 type StreamEnd struct {
@@ -9033,9 +9051,10 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\bRevoking\x12\x12\n" +
 	"\x04runs\x18\x01 \x03(\x04R\x04runs\x12\x1f\n" +
 	"\vdeadline_ms\x18\x02 \x01(\x03R\n" +
-	"deadlineMs\"\x1a\n" +
+	"deadlineMs\"H\n" +
 	"\x04Lost\x12\x12\n" +
-	"\x04runs\x18\x01 \x03(\x04R\x04runs\"\xb5\x01\n" +
+	"\x04runs\x18\x01 \x03(\x04R\x04runs\x12,\n" +
+	"\twithdrawn\x18\x02 \x03(\v2\x0e.twg.v1.StreamR\twithdrawn\"\xb5\x01\n" +
 	"\x03Gap\x12&\n" +
 	"\x06stream\x18\x01 \x01(\v2\x0e.twg.v1.StreamR\x06stream\x12\x10\n" +
 	"\x03run\x18\x02 \x01(\x04R\x03run\x12\x16\n" +
@@ -9047,12 +9066,13 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\astreams\x18\x01 \x03(\v2\x11.twg.v1.StreamEndR\astreams\x12+\n" +
 	"\x06topics\x18\x02 \x01(\v2\x13.twg.v1.TopicStatesR\x06topics\"9\n" +
 	"\vTopicStates\x12*\n" +
-	"\x06topics\x18\x01 \x03(\v2\x12.twg.v1.TopicStateR\x06topics\"m\n" +
+	"\x06topics\x18\x01 \x03(\v2\x12.twg.v1.TopicStateR\x06topics\"\x94\x01\n" +
 	"\n" +
 	"TopicState\x12\x14\n" +
 	"\x05topic\x18\x01 \x01(\fR\x05topic\x121\n" +
 	"\bpresence\x18\x02 \x01(\x0e2\x15.twg.v1.TopicPresenceR\bpresence\x12\x16\n" +
-	"\x06reason\x18\x03 \x01(\tR\x06reason\"l\n" +
+	"\x06reason\x18\x03 \x01(\tR\x06reason\x12%\n" +
+	"\x0eread_elsewhere\x18\x04 \x01(\bR\rreadElsewhere\"l\n" +
 	"\tStreamEnd\x12&\n" +
 	"\x06stream\x18\x01 \x01(\v2\x0e.twg.v1.StreamR\x06stream\x12\x10\n" +
 	"\x03run\x18\x02 \x01(\x04R\x03run\x12\x10\n" +
@@ -9637,146 +9657,147 @@ var file_twg_v1_twg_proto_depIdxs = []int32{
 	32,  // 69: twg.v1.CommittedMark.error:type_name -> twg.v1.Error
 	32,  // 70: twg.v1.Dropped.error:type_name -> twg.v1.Error
 	32,  // 71: twg.v1.Drained.error:type_name -> twg.v1.Error
-	26,  // 72: twg.v1.Gap.stream:type_name -> twg.v1.Stream
-	7,   // 73: twg.v1.Gap.cause:type_name -> twg.v1.GapCause
-	65,  // 74: twg.v1.Lag.streams:type_name -> twg.v1.StreamEnd
-	63,  // 75: twg.v1.Lag.topics:type_name -> twg.v1.TopicStates
-	64,  // 76: twg.v1.TopicStates.topics:type_name -> twg.v1.TopicState
-	8,   // 77: twg.v1.TopicState.presence:type_name -> twg.v1.TopicPresence
-	26,  // 78: twg.v1.StreamEnd.stream:type_name -> twg.v1.Stream
-	71,  // 79: twg.v1.SinkCommand.open:type_name -> twg.v1.OpenSink
-	72,  // 80: twg.v1.SinkCommand.batch:type_name -> twg.v1.SinkBatch
-	81,  // 81: twg.v1.SinkCommand.flush:type_name -> twg.v1.Flush
-	67,  // 82: twg.v1.SinkCommand.stop:type_name -> twg.v1.Stop
-	34,  // 83: twg.v1.SinkCommand.ping:type_name -> twg.v1.Ping
-	35,  // 84: twg.v1.SinkCommand.pong:type_name -> twg.v1.Pong
-	39,  // 85: twg.v1.SinkEvent.opened:type_name -> twg.v1.Opened
-	40,  // 86: twg.v1.SinkEvent.credit:type_name -> twg.v1.Credit
-	83,  // 87: twg.v1.SinkEvent.receipt:type_name -> twg.v1.Receipt
-	32,  // 88: twg.v1.SinkEvent.error:type_name -> twg.v1.Error
-	68,  // 89: twg.v1.SinkEvent.stopped:type_name -> twg.v1.Stopped
-	34,  // 90: twg.v1.SinkEvent.ping:type_name -> twg.v1.Ping
-	35,  // 91: twg.v1.SinkEvent.pong:type_name -> twg.v1.Pong
-	82,  // 92: twg.v1.SinkEvent.flushed:type_name -> twg.v1.Flushed
-	33,  // 93: twg.v1.OpenSink.limits:type_name -> twg.v1.Limits
-	10,  // 94: twg.v1.OpenSink.granularity:type_name -> twg.v1.Granularity
-	9,   // 95: twg.v1.OpenSink.role:type_name -> twg.v1.Role
-	28,  // 96: twg.v1.SinkBatch.spans:type_name -> twg.v1.Span
-	29,  // 97: twg.v1.SinkBatch.cursors:type_name -> twg.v1.Cursor
-	80,  // 98: twg.v1.SinkBatch.rows:type_name -> twg.v1.RowRange
-	11,  // 99: twg.v1.SinkBatch.shape:type_name -> twg.v1.Shape
-	73,  // 100: twg.v1.SinkBatch.typed:type_name -> twg.v1.Typed
-	74,  // 101: twg.v1.Typed.tables:type_name -> twg.v1.TableRows
-	75,  // 102: twg.v1.Typed.refused:type_name -> twg.v1.Refusal
-	84,  // 103: twg.v1.Receipt.outcomes:type_name -> twg.v1.Outcome
-	12,  // 104: twg.v1.Outcome.kind:type_name -> twg.v1.OutcomeKind
-	85,  // 105: twg.v1.Outcome.rejected:type_name -> twg.v1.RejectedRow
-	5,   // 106: twg.v1.RejectedRow.kind:type_name -> twg.v1.ErrorKind
-	26,  // 107: twg.v1.ReplayRequest.stream:type_name -> twg.v1.Stream
-	33,  // 108: twg.v1.ReplayRequest.limits:type_name -> twg.v1.Limits
-	88,  // 109: twg.v1.ReplayWindowsRequest.windows:type_name -> twg.v1.ReplayWindow
-	26,  // 110: twg.v1.ReplayWindow.stream:type_name -> twg.v1.Stream
-	90,  // 111: twg.v1.ReplayEvent.batch:type_name -> twg.v1.ReplayBatch
-	91,  // 112: twg.v1.ReplayEvent.done:type_name -> twg.v1.ReplayDone
-	32,  // 113: twg.v1.ReplayEvent.error:type_name -> twg.v1.Error
-	28,  // 114: twg.v1.ReplayBatch.spans:type_name -> twg.v1.Span
-	28,  // 115: twg.v1.ReplayDone.read:type_name -> twg.v1.Span
-	26,  // 116: twg.v1.AcquireRequest.streams:type_name -> twg.v1.Stream
-	94,  // 117: twg.v1.AcquireResponse.streams:type_name -> twg.v1.AcquiredEpoch
-	26,  // 118: twg.v1.AcquiredEpoch.stream:type_name -> twg.v1.Stream
-	27,  // 119: twg.v1.AcquiredEpoch.epoch:type_name -> twg.v1.Epoch
-	26,  // 120: twg.v1.CoverageRequest.streams:type_name -> twg.v1.Stream
-	26,  // 121: twg.v1.HeldRequest.streams:type_name -> twg.v1.Stream
-	98,  // 122: twg.v1.CoverageResponse.streams:type_name -> twg.v1.StreamCoverage
-	26,  // 123: twg.v1.StreamCoverage.stream:type_name -> twg.v1.Stream
-	30,  // 124: twg.v1.StreamCoverage.held:type_name -> twg.v1.Interval
-	31,  // 125: twg.v1.StreamCoverage.void:type_name -> twg.v1.VoidInterval
-	30,  // 126: twg.v1.StreamCoverage.set_aside:type_name -> twg.v1.Interval
-	26,  // 127: twg.v1.CursorsRequest.streams:type_name -> twg.v1.Stream
-	29,  // 128: twg.v1.CursorsResponse.cursors:type_name -> twg.v1.Cursor
-	102, // 129: twg.v1.RecordRequest.records:type_name -> twg.v1.CoverageRecord
-	26,  // 130: twg.v1.CoverageRecord.stream:type_name -> twg.v1.Stream
-	27,  // 131: twg.v1.CoverageRecord.epoch:type_name -> twg.v1.Epoch
-	30,  // 132: twg.v1.CoverageRecord.held:type_name -> twg.v1.Interval
-	31,  // 133: twg.v1.CoverageRecord.void:type_name -> twg.v1.VoidInterval
-	30,  // 134: twg.v1.CoverageRecord.set_aside:type_name -> twg.v1.Interval
-	30,  // 135: twg.v1.CoverageRecord.lost:type_name -> twg.v1.Interval
-	26,  // 136: twg.v1.FloorsRequest.streams:type_name -> twg.v1.Stream
-	106, // 137: twg.v1.FloorsResponse.streams:type_name -> twg.v1.StreamFloors
-	26,  // 138: twg.v1.StreamFloors.stream:type_name -> twg.v1.Stream
-	26,  // 139: twg.v1.RecoveryWindow.stream:type_name -> twg.v1.Stream
-	13,  // 140: twg.v1.RecoveryWindow.state:type_name -> twg.v1.WindowState
-	26,  // 141: twg.v1.WindowsRequest.streams:type_name -> twg.v1.Stream
-	107, // 142: twg.v1.WindowsResponse.windows:type_name -> twg.v1.RecoveryWindow
-	107, // 143: twg.v1.PlanWindowsRequest.windows:type_name -> twg.v1.RecoveryWindow
-	107, // 144: twg.v1.PlanWindowsResponse.inserted:type_name -> twg.v1.RecoveryWindow
-	107, // 145: twg.v1.ClaimWindowResponse.window:type_name -> twg.v1.RecoveryWindow
-	30,  // 146: twg.v1.CompleteWindowRequest.done:type_name -> twg.v1.Interval
-	13,  // 147: twg.v1.CompleteWindowRequest.state:type_name -> twg.v1.WindowState
-	30,  // 148: twg.v1.CompleteWindowRequest.unrecoverable:type_name -> twg.v1.Interval
-	112, // 149: twg.v1.ClaimWindowsRequest.claims:type_name -> twg.v1.ClaimWindowRequest
-	107, // 150: twg.v1.ClaimWindowsResponse.windows:type_name -> twg.v1.RecoveryWindow
-	121, // 151: twg.v1.RenewWindowsRequest.leases:type_name -> twg.v1.WindowLease
-	116, // 152: twg.v1.CompleteWindowsRequest.completions:type_name -> twg.v1.CompleteWindowRequest
-	26,  // 153: twg.v1.StreamsRequest.after:type_name -> twg.v1.Stream
-	26,  // 154: twg.v1.StreamsResponse.streams:type_name -> twg.v1.Stream
-	127, // 155: twg.v1.PruneRequest.streams:type_name -> twg.v1.PruneStream
-	26,  // 156: twg.v1.PruneStream.stream:type_name -> twg.v1.Stream
-	129, // 157: twg.v1.PruneResponse.streams:type_name -> twg.v1.PrunedStream
-	26,  // 158: twg.v1.PrunedStream.stream:type_name -> twg.v1.Stream
-	14,  // 159: twg.v1.Plugin.Describe:input_type -> twg.v1.DescribeRequest
-	17,  // 160: twg.v1.Plugin.Configure:input_type -> twg.v1.ConfigureRequest
-	36,  // 161: twg.v1.Source.Run:input_type -> twg.v1.SourceCommand
-	69,  // 162: twg.v1.Sink.Run:input_type -> twg.v1.SinkCommand
-	86,  // 163: twg.v1.Sink.Replay:input_type -> twg.v1.ReplayRequest
-	87,  // 164: twg.v1.Sink.ReplayWindows:input_type -> twg.v1.ReplayWindowsRequest
-	96,  // 165: twg.v1.Sink.Held:input_type -> twg.v1.HeldRequest
-	78,  // 166: twg.v1.Sink.ListRefused:input_type -> twg.v1.ListRefusedRequest
-	76,  // 167: twg.v1.Sink.ReadTable:input_type -> twg.v1.ReadTableRequest
-	92,  // 168: twg.v1.OffsetStore.Acquire:input_type -> twg.v1.AcquireRequest
-	95,  // 169: twg.v1.OffsetStore.Coverage:input_type -> twg.v1.CoverageRequest
-	99,  // 170: twg.v1.OffsetStore.Cursors:input_type -> twg.v1.CursorsRequest
-	101, // 171: twg.v1.OffsetStore.Record:input_type -> twg.v1.RecordRequest
-	104, // 172: twg.v1.OffsetStore.Floors:input_type -> twg.v1.FloorsRequest
-	108, // 173: twg.v1.OffsetStore.Windows:input_type -> twg.v1.WindowsRequest
-	110, // 174: twg.v1.OffsetStore.PlanWindows:input_type -> twg.v1.PlanWindowsRequest
-	112, // 175: twg.v1.OffsetStore.ClaimWindow:input_type -> twg.v1.ClaimWindowRequest
-	114, // 176: twg.v1.OffsetStore.RenewWindow:input_type -> twg.v1.RenewWindowRequest
-	116, // 177: twg.v1.OffsetStore.CompleteWindow:input_type -> twg.v1.CompleteWindowRequest
-	124, // 178: twg.v1.OffsetStore.Streams:input_type -> twg.v1.StreamsRequest
-	126, // 179: twg.v1.OffsetStore.Prune:input_type -> twg.v1.PruneRequest
-	118, // 180: twg.v1.OffsetStore.ClaimWindows:input_type -> twg.v1.ClaimWindowsRequest
-	120, // 181: twg.v1.OffsetStore.RenewWindows:input_type -> twg.v1.RenewWindowsRequest
-	123, // 182: twg.v1.OffsetStore.CompleteWindows:input_type -> twg.v1.CompleteWindowsRequest
-	15,  // 183: twg.v1.Plugin.Describe:output_type -> twg.v1.DescribeResponse
-	21,  // 184: twg.v1.Plugin.Configure:output_type -> twg.v1.ConfigureResponse
-	37,  // 185: twg.v1.Source.Run:output_type -> twg.v1.SourceEvent
-	70,  // 186: twg.v1.Sink.Run:output_type -> twg.v1.SinkEvent
-	89,  // 187: twg.v1.Sink.Replay:output_type -> twg.v1.ReplayEvent
-	89,  // 188: twg.v1.Sink.ReplayWindows:output_type -> twg.v1.ReplayEvent
-	97,  // 189: twg.v1.Sink.Held:output_type -> twg.v1.CoverageResponse
-	79,  // 190: twg.v1.Sink.ListRefused:output_type -> twg.v1.RefusedRecord
-	77,  // 191: twg.v1.Sink.ReadTable:output_type -> twg.v1.TableValues
-	93,  // 192: twg.v1.OffsetStore.Acquire:output_type -> twg.v1.AcquireResponse
-	97,  // 193: twg.v1.OffsetStore.Coverage:output_type -> twg.v1.CoverageResponse
-	100, // 194: twg.v1.OffsetStore.Cursors:output_type -> twg.v1.CursorsResponse
-	103, // 195: twg.v1.OffsetStore.Record:output_type -> twg.v1.RecordResponse
-	105, // 196: twg.v1.OffsetStore.Floors:output_type -> twg.v1.FloorsResponse
-	109, // 197: twg.v1.OffsetStore.Windows:output_type -> twg.v1.WindowsResponse
-	111, // 198: twg.v1.OffsetStore.PlanWindows:output_type -> twg.v1.PlanWindowsResponse
-	113, // 199: twg.v1.OffsetStore.ClaimWindow:output_type -> twg.v1.ClaimWindowResponse
-	115, // 200: twg.v1.OffsetStore.RenewWindow:output_type -> twg.v1.RenewWindowResponse
-	117, // 201: twg.v1.OffsetStore.CompleteWindow:output_type -> twg.v1.CompleteWindowResponse
-	125, // 202: twg.v1.OffsetStore.Streams:output_type -> twg.v1.StreamsResponse
-	128, // 203: twg.v1.OffsetStore.Prune:output_type -> twg.v1.PruneResponse
-	119, // 204: twg.v1.OffsetStore.ClaimWindows:output_type -> twg.v1.ClaimWindowsResponse
-	122, // 205: twg.v1.OffsetStore.RenewWindows:output_type -> twg.v1.RenewWindowsResponse
-	117, // 206: twg.v1.OffsetStore.CompleteWindows:output_type -> twg.v1.CompleteWindowResponse
-	183, // [183:207] is the sub-list for method output_type
-	159, // [159:183] is the sub-list for method input_type
-	159, // [159:159] is the sub-list for extension type_name
-	159, // [159:159] is the sub-list for extension extendee
-	0,   // [0:159] is the sub-list for field type_name
+	26,  // 72: twg.v1.Lost.withdrawn:type_name -> twg.v1.Stream
+	26,  // 73: twg.v1.Gap.stream:type_name -> twg.v1.Stream
+	7,   // 74: twg.v1.Gap.cause:type_name -> twg.v1.GapCause
+	65,  // 75: twg.v1.Lag.streams:type_name -> twg.v1.StreamEnd
+	63,  // 76: twg.v1.Lag.topics:type_name -> twg.v1.TopicStates
+	64,  // 77: twg.v1.TopicStates.topics:type_name -> twg.v1.TopicState
+	8,   // 78: twg.v1.TopicState.presence:type_name -> twg.v1.TopicPresence
+	26,  // 79: twg.v1.StreamEnd.stream:type_name -> twg.v1.Stream
+	71,  // 80: twg.v1.SinkCommand.open:type_name -> twg.v1.OpenSink
+	72,  // 81: twg.v1.SinkCommand.batch:type_name -> twg.v1.SinkBatch
+	81,  // 82: twg.v1.SinkCommand.flush:type_name -> twg.v1.Flush
+	67,  // 83: twg.v1.SinkCommand.stop:type_name -> twg.v1.Stop
+	34,  // 84: twg.v1.SinkCommand.ping:type_name -> twg.v1.Ping
+	35,  // 85: twg.v1.SinkCommand.pong:type_name -> twg.v1.Pong
+	39,  // 86: twg.v1.SinkEvent.opened:type_name -> twg.v1.Opened
+	40,  // 87: twg.v1.SinkEvent.credit:type_name -> twg.v1.Credit
+	83,  // 88: twg.v1.SinkEvent.receipt:type_name -> twg.v1.Receipt
+	32,  // 89: twg.v1.SinkEvent.error:type_name -> twg.v1.Error
+	68,  // 90: twg.v1.SinkEvent.stopped:type_name -> twg.v1.Stopped
+	34,  // 91: twg.v1.SinkEvent.ping:type_name -> twg.v1.Ping
+	35,  // 92: twg.v1.SinkEvent.pong:type_name -> twg.v1.Pong
+	82,  // 93: twg.v1.SinkEvent.flushed:type_name -> twg.v1.Flushed
+	33,  // 94: twg.v1.OpenSink.limits:type_name -> twg.v1.Limits
+	10,  // 95: twg.v1.OpenSink.granularity:type_name -> twg.v1.Granularity
+	9,   // 96: twg.v1.OpenSink.role:type_name -> twg.v1.Role
+	28,  // 97: twg.v1.SinkBatch.spans:type_name -> twg.v1.Span
+	29,  // 98: twg.v1.SinkBatch.cursors:type_name -> twg.v1.Cursor
+	80,  // 99: twg.v1.SinkBatch.rows:type_name -> twg.v1.RowRange
+	11,  // 100: twg.v1.SinkBatch.shape:type_name -> twg.v1.Shape
+	73,  // 101: twg.v1.SinkBatch.typed:type_name -> twg.v1.Typed
+	74,  // 102: twg.v1.Typed.tables:type_name -> twg.v1.TableRows
+	75,  // 103: twg.v1.Typed.refused:type_name -> twg.v1.Refusal
+	84,  // 104: twg.v1.Receipt.outcomes:type_name -> twg.v1.Outcome
+	12,  // 105: twg.v1.Outcome.kind:type_name -> twg.v1.OutcomeKind
+	85,  // 106: twg.v1.Outcome.rejected:type_name -> twg.v1.RejectedRow
+	5,   // 107: twg.v1.RejectedRow.kind:type_name -> twg.v1.ErrorKind
+	26,  // 108: twg.v1.ReplayRequest.stream:type_name -> twg.v1.Stream
+	33,  // 109: twg.v1.ReplayRequest.limits:type_name -> twg.v1.Limits
+	88,  // 110: twg.v1.ReplayWindowsRequest.windows:type_name -> twg.v1.ReplayWindow
+	26,  // 111: twg.v1.ReplayWindow.stream:type_name -> twg.v1.Stream
+	90,  // 112: twg.v1.ReplayEvent.batch:type_name -> twg.v1.ReplayBatch
+	91,  // 113: twg.v1.ReplayEvent.done:type_name -> twg.v1.ReplayDone
+	32,  // 114: twg.v1.ReplayEvent.error:type_name -> twg.v1.Error
+	28,  // 115: twg.v1.ReplayBatch.spans:type_name -> twg.v1.Span
+	28,  // 116: twg.v1.ReplayDone.read:type_name -> twg.v1.Span
+	26,  // 117: twg.v1.AcquireRequest.streams:type_name -> twg.v1.Stream
+	94,  // 118: twg.v1.AcquireResponse.streams:type_name -> twg.v1.AcquiredEpoch
+	26,  // 119: twg.v1.AcquiredEpoch.stream:type_name -> twg.v1.Stream
+	27,  // 120: twg.v1.AcquiredEpoch.epoch:type_name -> twg.v1.Epoch
+	26,  // 121: twg.v1.CoverageRequest.streams:type_name -> twg.v1.Stream
+	26,  // 122: twg.v1.HeldRequest.streams:type_name -> twg.v1.Stream
+	98,  // 123: twg.v1.CoverageResponse.streams:type_name -> twg.v1.StreamCoverage
+	26,  // 124: twg.v1.StreamCoverage.stream:type_name -> twg.v1.Stream
+	30,  // 125: twg.v1.StreamCoverage.held:type_name -> twg.v1.Interval
+	31,  // 126: twg.v1.StreamCoverage.void:type_name -> twg.v1.VoidInterval
+	30,  // 127: twg.v1.StreamCoverage.set_aside:type_name -> twg.v1.Interval
+	26,  // 128: twg.v1.CursorsRequest.streams:type_name -> twg.v1.Stream
+	29,  // 129: twg.v1.CursorsResponse.cursors:type_name -> twg.v1.Cursor
+	102, // 130: twg.v1.RecordRequest.records:type_name -> twg.v1.CoverageRecord
+	26,  // 131: twg.v1.CoverageRecord.stream:type_name -> twg.v1.Stream
+	27,  // 132: twg.v1.CoverageRecord.epoch:type_name -> twg.v1.Epoch
+	30,  // 133: twg.v1.CoverageRecord.held:type_name -> twg.v1.Interval
+	31,  // 134: twg.v1.CoverageRecord.void:type_name -> twg.v1.VoidInterval
+	30,  // 135: twg.v1.CoverageRecord.set_aside:type_name -> twg.v1.Interval
+	30,  // 136: twg.v1.CoverageRecord.lost:type_name -> twg.v1.Interval
+	26,  // 137: twg.v1.FloorsRequest.streams:type_name -> twg.v1.Stream
+	106, // 138: twg.v1.FloorsResponse.streams:type_name -> twg.v1.StreamFloors
+	26,  // 139: twg.v1.StreamFloors.stream:type_name -> twg.v1.Stream
+	26,  // 140: twg.v1.RecoveryWindow.stream:type_name -> twg.v1.Stream
+	13,  // 141: twg.v1.RecoveryWindow.state:type_name -> twg.v1.WindowState
+	26,  // 142: twg.v1.WindowsRequest.streams:type_name -> twg.v1.Stream
+	107, // 143: twg.v1.WindowsResponse.windows:type_name -> twg.v1.RecoveryWindow
+	107, // 144: twg.v1.PlanWindowsRequest.windows:type_name -> twg.v1.RecoveryWindow
+	107, // 145: twg.v1.PlanWindowsResponse.inserted:type_name -> twg.v1.RecoveryWindow
+	107, // 146: twg.v1.ClaimWindowResponse.window:type_name -> twg.v1.RecoveryWindow
+	30,  // 147: twg.v1.CompleteWindowRequest.done:type_name -> twg.v1.Interval
+	13,  // 148: twg.v1.CompleteWindowRequest.state:type_name -> twg.v1.WindowState
+	30,  // 149: twg.v1.CompleteWindowRequest.unrecoverable:type_name -> twg.v1.Interval
+	112, // 150: twg.v1.ClaimWindowsRequest.claims:type_name -> twg.v1.ClaimWindowRequest
+	107, // 151: twg.v1.ClaimWindowsResponse.windows:type_name -> twg.v1.RecoveryWindow
+	121, // 152: twg.v1.RenewWindowsRequest.leases:type_name -> twg.v1.WindowLease
+	116, // 153: twg.v1.CompleteWindowsRequest.completions:type_name -> twg.v1.CompleteWindowRequest
+	26,  // 154: twg.v1.StreamsRequest.after:type_name -> twg.v1.Stream
+	26,  // 155: twg.v1.StreamsResponse.streams:type_name -> twg.v1.Stream
+	127, // 156: twg.v1.PruneRequest.streams:type_name -> twg.v1.PruneStream
+	26,  // 157: twg.v1.PruneStream.stream:type_name -> twg.v1.Stream
+	129, // 158: twg.v1.PruneResponse.streams:type_name -> twg.v1.PrunedStream
+	26,  // 159: twg.v1.PrunedStream.stream:type_name -> twg.v1.Stream
+	14,  // 160: twg.v1.Plugin.Describe:input_type -> twg.v1.DescribeRequest
+	17,  // 161: twg.v1.Plugin.Configure:input_type -> twg.v1.ConfigureRequest
+	36,  // 162: twg.v1.Source.Run:input_type -> twg.v1.SourceCommand
+	69,  // 163: twg.v1.Sink.Run:input_type -> twg.v1.SinkCommand
+	86,  // 164: twg.v1.Sink.Replay:input_type -> twg.v1.ReplayRequest
+	87,  // 165: twg.v1.Sink.ReplayWindows:input_type -> twg.v1.ReplayWindowsRequest
+	96,  // 166: twg.v1.Sink.Held:input_type -> twg.v1.HeldRequest
+	78,  // 167: twg.v1.Sink.ListRefused:input_type -> twg.v1.ListRefusedRequest
+	76,  // 168: twg.v1.Sink.ReadTable:input_type -> twg.v1.ReadTableRequest
+	92,  // 169: twg.v1.OffsetStore.Acquire:input_type -> twg.v1.AcquireRequest
+	95,  // 170: twg.v1.OffsetStore.Coverage:input_type -> twg.v1.CoverageRequest
+	99,  // 171: twg.v1.OffsetStore.Cursors:input_type -> twg.v1.CursorsRequest
+	101, // 172: twg.v1.OffsetStore.Record:input_type -> twg.v1.RecordRequest
+	104, // 173: twg.v1.OffsetStore.Floors:input_type -> twg.v1.FloorsRequest
+	108, // 174: twg.v1.OffsetStore.Windows:input_type -> twg.v1.WindowsRequest
+	110, // 175: twg.v1.OffsetStore.PlanWindows:input_type -> twg.v1.PlanWindowsRequest
+	112, // 176: twg.v1.OffsetStore.ClaimWindow:input_type -> twg.v1.ClaimWindowRequest
+	114, // 177: twg.v1.OffsetStore.RenewWindow:input_type -> twg.v1.RenewWindowRequest
+	116, // 178: twg.v1.OffsetStore.CompleteWindow:input_type -> twg.v1.CompleteWindowRequest
+	124, // 179: twg.v1.OffsetStore.Streams:input_type -> twg.v1.StreamsRequest
+	126, // 180: twg.v1.OffsetStore.Prune:input_type -> twg.v1.PruneRequest
+	118, // 181: twg.v1.OffsetStore.ClaimWindows:input_type -> twg.v1.ClaimWindowsRequest
+	120, // 182: twg.v1.OffsetStore.RenewWindows:input_type -> twg.v1.RenewWindowsRequest
+	123, // 183: twg.v1.OffsetStore.CompleteWindows:input_type -> twg.v1.CompleteWindowsRequest
+	15,  // 184: twg.v1.Plugin.Describe:output_type -> twg.v1.DescribeResponse
+	21,  // 185: twg.v1.Plugin.Configure:output_type -> twg.v1.ConfigureResponse
+	37,  // 186: twg.v1.Source.Run:output_type -> twg.v1.SourceEvent
+	70,  // 187: twg.v1.Sink.Run:output_type -> twg.v1.SinkEvent
+	89,  // 188: twg.v1.Sink.Replay:output_type -> twg.v1.ReplayEvent
+	89,  // 189: twg.v1.Sink.ReplayWindows:output_type -> twg.v1.ReplayEvent
+	97,  // 190: twg.v1.Sink.Held:output_type -> twg.v1.CoverageResponse
+	79,  // 191: twg.v1.Sink.ListRefused:output_type -> twg.v1.RefusedRecord
+	77,  // 192: twg.v1.Sink.ReadTable:output_type -> twg.v1.TableValues
+	93,  // 193: twg.v1.OffsetStore.Acquire:output_type -> twg.v1.AcquireResponse
+	97,  // 194: twg.v1.OffsetStore.Coverage:output_type -> twg.v1.CoverageResponse
+	100, // 195: twg.v1.OffsetStore.Cursors:output_type -> twg.v1.CursorsResponse
+	103, // 196: twg.v1.OffsetStore.Record:output_type -> twg.v1.RecordResponse
+	105, // 197: twg.v1.OffsetStore.Floors:output_type -> twg.v1.FloorsResponse
+	109, // 198: twg.v1.OffsetStore.Windows:output_type -> twg.v1.WindowsResponse
+	111, // 199: twg.v1.OffsetStore.PlanWindows:output_type -> twg.v1.PlanWindowsResponse
+	113, // 200: twg.v1.OffsetStore.ClaimWindow:output_type -> twg.v1.ClaimWindowResponse
+	115, // 201: twg.v1.OffsetStore.RenewWindow:output_type -> twg.v1.RenewWindowResponse
+	117, // 202: twg.v1.OffsetStore.CompleteWindow:output_type -> twg.v1.CompleteWindowResponse
+	125, // 203: twg.v1.OffsetStore.Streams:output_type -> twg.v1.StreamsResponse
+	128, // 204: twg.v1.OffsetStore.Prune:output_type -> twg.v1.PruneResponse
+	119, // 205: twg.v1.OffsetStore.ClaimWindows:output_type -> twg.v1.ClaimWindowsResponse
+	122, // 206: twg.v1.OffsetStore.RenewWindows:output_type -> twg.v1.RenewWindowsResponse
+	117, // 207: twg.v1.OffsetStore.CompleteWindows:output_type -> twg.v1.CompleteWindowResponse
+	184, // [184:208] is the sub-list for method output_type
+	160, // [160:184] is the sub-list for method input_type
+	160, // [160:160] is the sub-list for extension type_name
+	160, // [160:160] is the sub-list for extension extendee
+	0,   // [0:160] is the sub-list for field type_name
 }
 
 func init() { file_twg_v1_twg_proto_init() }

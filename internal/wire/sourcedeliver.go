@@ -31,11 +31,25 @@ func (s *sourceSession) deliver(m *twgpb.SourceEvent) error {
 	case *twgpb.SourceEvent_Revoking:
 		return s.revoking(e.Revoking)
 	case *twgpb.SourceEvent_Lost:
-		return s.control.put(func(context.Context) error { s.ev.Lost(e.Lost.GetRuns()); return nil })
+		return s.lost(e.Lost)
 	case *twgpb.SourceEvent_Lag:
 		return s.lag(e.Lag)
 	}
 	return violation("an event of a kind that was not agreed on")
+}
+
+func (s *sourceSession) lost(m *twgpb.Lost) error {
+	withdrawn, err := fromStreams(m.GetWithdrawn())
+	if err != nil {
+		return err
+	}
+	return s.control.put(func(context.Context) error {
+		if runs := m.GetRuns(); len(runs) > 0 {
+			s.ev.Lost(runs)
+		}
+		sdk.Withdraw(s.ev, withdrawn)
+		return nil
+	})
 }
 
 // lag hands on where streams end, and what became of topics.

@@ -68,6 +68,10 @@ func (e sourceEvents) Lost(runs []uint64) {
 	e.r.revoke.dropped(runs)
 }
 
+func (e sourceEvents) Withdrawn(streams []sdk.Stream) {
+	e.send(&twgpb.SourceEvent{Msg: &twgpb.SourceEvent_Lost{Lost: &twgpb.Lost{Withdrawn: toStreams(streams)}}})
+}
+
 func (e sourceEvents) Gap(g sdk.Gap) {
 	e.send(&twgpb.SourceEvent{Msg: &twgpb.SourceEvent_Gap{Gap: toGap(g)}})
 }

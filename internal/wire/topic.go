@@ -12,7 +12,7 @@ var presences = map[sdk.Presence]twgpb.TopicPresence{
 }
 
 func toTopic(t sdk.Topic) *twgpb.TopicState {
-	return &twgpb.TopicState{Topic: []byte(t.Name), Presence: presences[t.Presence], Reason: t.Reason}
+	return &twgpb.TopicState{Topic: []byte(t.Name), Presence: presences[t.Presence], Reason: t.Reason, ReadElsewhere: t.ReadElsewhere}
 }
 
 func fromTopic(t *twgpb.TopicState) sdk.Topic {
@@ -20,5 +20,5 @@ func fromTopic(t *twgpb.TopicState) sdk.Topic {
 	if !ok {
 		presence = sdk.TopicPending
 	}
-	return sdk.Topic{Name: string(t.GetTopic()), Presence: presence, Reason: t.GetReason()}
+	return sdk.Topic{Name: string(t.GetTopic()), Presence: presence, Reason: t.GetReason(), ReadElsewhere: t.GetReadElsewhere()}
 }

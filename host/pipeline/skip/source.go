@@ -77,6 +77,8 @@ func (e events) Assigned(ctx context.Context, as []sdk.Assignment) error {
 	return e.Events.Assigned(ctx, as)
 }
 
+func (e events) Withdrawn(streams []sdk.Stream) { sdk.Withdraw(e.Events, streams) }
+
 // Topics are dropped: the run must not wait for other streams.
 func (events) Topics([]sdk.Topic) {}
 

@@ -16,7 +16,7 @@ import (
 // session is over.
 type elsewhere struct {
 	mu sync.Mutex
-	// joined: the group has given this member partitions. Before that all seem
+	// joined: the group has given this member partitions, or has none for it. Before that all seem
 	// to be others'.
 	joined bool
 	// leaving are partitions that are being given up.

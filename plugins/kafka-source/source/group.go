@@ -69,7 +69,9 @@ func (r *reader) revoked(ctx context.Context, parts map[string][]int32) {
 			r.log.Warn("partitions were revoked before the host had finished with them", "runs", len(runs), "error", err)
 		}
 	}
-	r.table.remove(parts)
+	if gone := r.table.remove(parts); ctx.Err() == nil {
+		sdk.Withdraw(r.events, gone.streams)
+	}
 	r.commits.wait()
 }
 
@@ -90,12 +92,20 @@ func (r *reader) givenUp(parts map[string][]int32) {
 // lost ends runs of which the group has already disposed.
 func (r *reader) lost(parts map[string][]int32, why string) {
 	r.announcing.Lock()
-	runs := r.table.remove(parts)
-	r.announcing.Unlock()
-	if len(runs) > 0 {
-		r.log.Warn(why, "runs", len(runs))
-		r.events.Lost(runs)
+	defer r.announcing.Unlock()
+	gone := r.table.remove(parts)
+	if len(gone.runs) > 0 {
+		r.log.Warn(why, "runs", len(gone.runs))
 	}
+	r.tellLost(gone)
+}
+
+// tellLost is called with announcing held, so that it cannot undo a new announcement.
+func (r *reader) tellLost(gone removal) {
+	if len(gone.runs) > 0 {
+		r.events.Lost(gone.runs)
+	}
+	sdk.Withdraw(r.events, gone.streams)
 }
 
 const announceRetry = 500 * time.Millisecond

@@ -34,15 +34,14 @@ func (r *reader) watchGroup(ctx context.Context) {
 
 // explainAssignment says why this member has no partitions, while it has none.
 func (r *reader) explainAssignment(ctx context.Context) {
-	unexplained := func() bool { return len(r.table.others(nil)) == 0 && len(r.cluster.current()) > 0 }
 	for began := time.Now(); pause(ctx, membershipEvery); {
-		if !unexplained() || r.waits.has(groupRefuses) {
+		if !r.lacksPartitions() || r.waits.has(groupRefuses) {
 			r.waits.end(noPartitions)
 			began = time.Now()
 			continue
 		}
 		w := r.whyUnassigned(ctx, began)
-		w.matters = unexplained
+		w.matters = r.lacksPartitions
 		r.waits.note(noPartitions, w)
 	}
 }

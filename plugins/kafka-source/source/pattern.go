@@ -64,21 +64,3 @@ func (s *Settings) noMatch() sdk.Topic {
 	return sdk.Topic{Name: s.TopicPattern, Presence: sdk.TopicAbsent,
 		Reason: "no topic that the user may see matches it; create one, or correct topic_pattern, a regular expression for the whole name"}
 }
-
-// forgetDeleted ends the runs of topics that matched the pattern and are gone.
-// Their partitions are announced anew if they come back.
-func (r *reader) forgetDeleted(missing map[string]error) {
-	if r.set.TopicPattern == "" {
-		return
-	}
-	now := r.cluster.current()
-	for topic := range r.table.topicIDs() {
-		if _, there := now[topic]; !there && missing[topic] == nil {
-			r.log.Info("a topic that matched topic_pattern is gone", "topic", topic)
-			r.announceAnew(topic, noSuchTopic, true)
-		}
-	}
-}
-
-// noSuchTopic is an id that Kafka reserves: no topic that can be read has it.
-var noSuchTopic = [16]byte{15: 1}

@@ -31,7 +31,10 @@ type reader struct {
 	large   *semaphore.Weighted // see fetchOnce
 	waits   waits
 	// joined: the group has answered this member, if only with no partitions.
-	joined atomic.Bool
+	joined  atomic.Bool
+	standby atomic.Bool // see watchStandby
+	// unknownSince has the topics that the brokers do not know. It belongs to watchMetadata.
+	unknownSince map[string]time.Time
 
 	// announcing is held while the host is told about streams, so that it
 	// hears of a stream before it hears of its end.
@@ -102,6 +105,7 @@ func (r *reader) begin(ctx context.Context, listener waitListener) {
 	} else {
 		r.wg.Go(func() { r.watchGroup(ctx) })
 		r.wg.Go(func() { r.watchOthers(ctx) })
+		r.wg.Go(func() { r.watchStandby(ctx) })
 		r.wg.Go(func() { r.explainAssignment(ctx) })
 		if r.set.InstanceID != "" {
 			r.wg.Go(func() { r.reviewAssignment(ctx) })
@@ -128,7 +132,7 @@ func (r *reader) Resolve(ctx context.Context, queries []sdk.Query) ([]sdk.Resolv
 		return positions, err
 	}
 	for _, q := range queries {
-		if !r.table.offers(q.Stream) { // the host has no other way to learn that
+		if !r.table.offers(q.Stream) { // an older host has no other way to learn that
 			return nil, notAssigned("resolve", q.Stream)
 		}
 	}

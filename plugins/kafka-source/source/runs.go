@@ -190,6 +190,9 @@ func (t *table) admit(marks []sdk.Mark, pending []int, errs []error, membership 
 		case s.run != nil && m.Next <= s.run.committed:
 			// Positions of one run never go back.
 		default:
+			if s.run != nil {
+				s.run.durable = max(s.run.durable, m.Next)
+			}
 			list = append(list, committable{i, m, s.topicID, s.parts})
 		}
 	}

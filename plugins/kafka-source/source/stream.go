@@ -81,6 +81,8 @@ type run struct {
 	sending int
 	// committed is the highest mark that was committed in this run.
 	committed int64
+	// durable is the highest that the host has asked to commit, or else the start.
+	durable int64
 
 	// sent is the position behind the last span, sentEpochs what is known of the
 	// records before it, and cursor says that and has to be sent. The sender's

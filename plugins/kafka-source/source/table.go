@@ -114,7 +114,7 @@ func (t *table) start(starts []sdk.Start, histories []history) error {
 		s.name = st.Name()
 		s.run = &run{
 			id: st.Run, stream: s.name, topicID: s.topicID, parts: s.parts,
-			next: st.Position, sent: st.Position, committed: sdk.NoPosition,
+			next: st.Position, sent: st.Position, durable: st.Position, committed: sdk.NoPosition,
 		}
 		s.run.epochs, s.run.sentEpochs = histories[i], histories[i]
 		t.runs[st.Run] = s.run
@@ -192,41 +192,6 @@ func (t *table) anySending(runs []*run) bool {
 	return slices.ContainsFunc(runs, func(r *run) bool { return r.sending > 0 })
 }
 
-// halt stops delivery of the partitions' runs, but leaves them open to
-// commits, and returns the runs.
-func (t *table) halt(parts map[string][]int32) []uint64 {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	var ids []uint64
-	t.each(parts, func(_ partition, s *stream) {
-		s.leaving = true
-		if s.run != nil {
-			s.run.over = true
-			ids = append(ids, s.run.id)
-		}
-	})
-	slices.Sort(ids)
-	t.notify()
-	return ids
-}
-
-// remove takes partitions away and returns the runs that this ended.
-func (t *table) remove(parts map[string][]int32) []uint64 {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	var ids []uint64
-	t.each(parts, func(p partition, s *stream) {
-		if s.run != nil {
-			ids = append(ids, s.run.id)
-			t.end(s)
-		}
-		delete(t.owned, p)
-	})
-	slices.Sort(ids)
-	t.notify()
-	return ids
-}
-
 // others lists the owned partitions that are not among mine.
 func (t *table) others(mine map[string][]int32) map[string][]int32 {
 	t.mu.Lock()
@@ -238,42 +203,6 @@ func (t *table) others(mine map[string][]int32) map[string][]int32 {
 		}
 	}
 	return out
-}
-
-// replace ends what runs under a topic's name with another topic id than the
-// current one: the topic was deleted and created again. The partitions stay
-// and want to be announced anew. It returns the runs that ended.
-func (t *table) replace(topic string, id [16]byte) []uint64 {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	var ids []uint64
-	for p, s := range t.owned {
-		if p.topic != topic || !s.announced || s.topicID == id {
-			continue
-		}
-		if s.run != nil {
-			ids = append(ids, s.run.id)
-			t.end(s)
-		}
-		t.owned[p] = &stream{leaving: s.leaving}
-	}
-	if ids != nil {
-		t.notify()
-	}
-	slices.Sort(ids)
-	return ids
-}
-
-// each calls f for the owned ones of parts. The caller holds mu.
-func (t *table) each(parts map[string][]int32, f func(partition, *stream)) {
-	for topic, nums := range parts {
-		for _, n := range nums {
-			p := partition{topic, n}
-			if s := t.owned[p]; s != nil {
-				f(p, s)
-			}
-		}
-	}
 }
 
 // poke wakes whoever waits for a change: what the table's users know beside

@@ -83,7 +83,7 @@ func (m *tableModel) step(t *rapid.T) {
 		m.sameRuns(t, m.t.halt(only(p)), x.run)
 		x.revoking = x.owned
 	case "remove":
-		m.sameRuns(t, m.t.remove(only(p)), x.run)
+		m.sameRuns(t, m.t.remove(only(p)).runs, x.run)
 		m.end(p)
 		*x = partModel{}
 	case "recreate":
@@ -126,7 +126,7 @@ func (m *tableModel) recreate(t *rapid.T, inc byte) {
 		}
 	}
 	slices.Sort(want)
-	m.sameRuns(t, m.t.replace("t", [16]byte{inc}), want...)
+	m.sameRuns(t, m.t.replace("t", [16]byte{inc}).runs, want...)
 }
 
 func (m *tableModel) commit(t *rapid.T, p int32, x *partModel, next int64) {

@@ -27,7 +27,7 @@ func (r *reader) tellTopics(missing map[string]error) {
 			list = append(list, absent(name, missing[name]))
 			continue
 		}
-		list = append(list, sdk.Topic{Name: name, Presence: sdk.TopicThere})
+		list = append(list, sdk.Topic{Name: name, Presence: sdk.TopicThere, ReadElsewhere: r.readElsewhere(name, info)})
 		if n, lacks := r.picked.lacks(info); lacks {
 			list = append(list, sdk.Topic{Name: name, Presence: sdk.TopicAbsent,
 				Reason: fmt.Sprintf("it has no partition %d; add it, or correct partitions", n)})

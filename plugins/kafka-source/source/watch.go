@@ -126,10 +126,7 @@ func (r *reader) replaceTopics() {
 func (r *reader) announceAnew(topic string, id [16]byte, recreated bool) {
 	r.announcing.Lock()
 	r.recreated[topic] = r.recreated[topic] || recreated
-	runs := r.table.replace(topic, id)
+	r.tellLost(r.table.replace(topic, id))
 	r.announcing.Unlock()
-	if len(runs) > 0 {
-		r.events.Lost(runs)
-	}
 	r.wantAnnouncement()
 }
