@@ -23,6 +23,7 @@ type assignments struct {
 	streams map[sdk.Stream]*stream // by the source's name
 	byKey   map[sdk.Stream]*stream // by the store's name
 	byRun   map[uint64]*stream
+	strays  map[sdk.Stream][]uint64 // of streams between two assignments
 	lastRun uint64
 	revokes []*revoke
 	gapped  []*stream
@@ -54,7 +55,7 @@ func newAssignments(e *env, gate *ackgate.Gate, commits *committer, lanes laneCo
 	return &assignments{
 		env: e, assignmentHooks: hooks, gate: gate, commits: commits, lanes: lanes,
 		streams: map[sdk.Stream]*stream{}, byKey: map[sdk.Stream]*stream{}, byRun: map[uint64]*stream{}, lastRun: sinksession.RandomID(),
-		starting: make(chan struct{}, 1), acquired: newPastEpochs(),
+		strays: map[sdk.Stream][]uint64{}, starting: make(chan struct{}, 1), acquired: newPastEpochs(),
 	}
 }
 
@@ -75,11 +76,11 @@ func (a *assignments) add(src *source, as []sdk.Assignment) {
 	}
 	streams := make([]*stream, len(as))
 	for i, next := range as {
-		streams[i] = &stream{key: next.Stream, assignment: next, began: sdk.NoPosition, idle: time.Now(), end: -1, target: -1}
 		if old := a.streams[next.Stream]; old != nil {
-			a.drop(old)
-			streams[i].strays = slices.Clone(old.strays)
+			a.dropKeepingStrays(old)
 		}
+		streams[i] = &stream{key: next.Stream, assignment: next, strays: a.strays[next.Stream], began: sdk.NoPosition, idle: time.Now(), end: -1, target: -1}
+		delete(a.strays, next.Stream)
 		a.streams[next.Stream], a.byKey[next.Stream] = streams[i], streams[i]
 	}
 	a.start(src, streams, false)
@@ -98,7 +99,10 @@ func (a *assignments) drop(streams ...*stream) {
 	}
 }
 
-func (a *assignments) dropAll() { a.drop(slices.Collect(maps.Values(a.streams))...) }
+func (a *assignments) dropAll() {
+	a.drop(slices.Collect(maps.Values(a.streams))...)
+	clear(a.strays)
+}
 
 func (a *assignments) dropUnstarted() {
 	for _, st := range a.streams {
@@ -123,7 +127,7 @@ func (a *assignments) dropWithdrawn(names []sdk.Stream) {
 			streams = append(streams, st)
 		}
 	}
-	a.drop(streams...)
+	a.dropKeepingStrays(streams...)
 }
 
 const msgGivenUp = "the source no longer has the stream"

@@ -42,6 +42,17 @@ func fenceFirstBatch(sink *fakeSink) {
 	}
 }
 
+func overtakeStart(withdrawn ...sdk.Stream) func(*Config, *ownedSource, *fakeSink) {
+	return func(cfg *Config, src *ownedSource, _ *fakeSink) {
+		cfg.SinkCaps = sdk.Capabilities{Durable: true}
+		src.refuseStart = func([]sdk.Start) error {
+			src.refuseStart = nil
+			sdk.Withdraw(src.reader().ev, withdrawn)
+			return src.reader().ev.Assigned(context.Background(), []sdk.Assignment{{Stream: part(0), Committed: sdk.NoPosition, Initial: sdk.StartEarliest}})
+		}
+	}
+}
+
 func TestStrayRunDoesNotCostItsStream(t *testing.T) {
 	errTimeout := errors.New("no answer")
 	for name, arrange := range map[string]func(*Config, *ownedSource, *fakeSink){
@@ -71,13 +82,8 @@ func TestStrayRunDoesNotCostItsStream(t *testing.T) {
 				return errors.Join(src.reader().Drop(context.Background(), runs), errTimeout)
 			}
 		},
-		"a start arrives after the next assignment": func(cfg *Config, src *ownedSource, _ *fakeSink) {
-			cfg.SinkCaps = sdk.Capabilities{Durable: true}
-			src.refuseStart = func([]sdk.Start) error {
-				src.refuseStart = nil
-				return src.reader().ev.Assigned(context.Background(), []sdk.Assignment{{Stream: part(0), Committed: sdk.NoPosition, Initial: sdk.StartEarliest}})
-			}
-		},
+		"a start arrives after the next assignment": overtakeStart(),
+		"the same with a withdrawal in between":     overtakeStart(part(0)),
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
