@@ -40,7 +40,7 @@ func (r *reader) adopt(held committedOffsets, topics map[string]topicInfo) {
 	for p, o := range held {
 		was, is := o.meta.topicID(), incarnation(topics[p.topic].id)
 		asked := slices.Contains(r.set.AdoptOffsets, was) || slices.Contains(r.set.AdoptOffsets, adoptAny)
-		if asked && o.meta.Version != 0 && was != is && !r.recreated[p.topic] {
+		if asked && o.meta.Version != 0 && was != is && !r.wasRecreated(p.topic) {
 			o.adopted, o.meta.Incarnation, o.meta.Topic = true, is, ""
 			held[p] = o
 		}
@@ -55,7 +55,7 @@ func (r *reader) logForeign(id sdk.Stream, o committedOffset) {
 		if _, ok := r.sparse.now("adopted " + id.Topic); ok {
 			r.log.Info("continuing at the offsets that were copied from another cluster", "group", r.set.Group, "topic", id.Topic)
 		}
-	case was != "" && was != id.Incarnation && !r.recreated[id.Topic]:
+	case was != "" && was != id.Incarnation && !r.wasRecreated(id.Topic):
 		r.warn("the group's offsets belong to another topic of this name, so this one is read from its beginning; "+
 			"if they were copied from another cluster, adopt_offsets continues at them", id.Topic,
 			"group", r.set.Group, "topic", id.Topic, "old_topic_id", was)

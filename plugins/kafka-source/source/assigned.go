@@ -116,7 +116,7 @@ func (r *reader) assignNamed() {
 // new ones if all are wanted. A topic that is only unknown at the moment (no
 // leader, no answer) was not seen yet.
 func (r *reader) survey(missing map[string]error) {
-	r.tellTopics(missing)
+	defer r.tellTopics(missing) // with the partitions that are taken here
 	now := r.cluster.current()
 	r.noteFirstParts(now, missing)
 	if !r.set.storeManaged() {

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/twg-io/twg/sdk"
 )
@@ -49,4 +51,30 @@ func tableAt(t *testing.T, fetched, durable int64) *table {
 	tab.progress(tab.runs[1], fetched, nil)
 	tab.admit([]sdk.Mark{{Stream: s, Run: 1, Next: durable}}, []int{0}, make([]error, 1), func() {})
 	return tab
+}
+
+func TestTopicThatComesBackAsItself(t *testing.T) {
+	t.Parallel()
+	b, h := filled(t), newHost(t)
+	set := b.settings("g", "t")
+	set.Start, h.start = "latest", false
+	h.open(set).until("a stream", func() bool { return len(h.assigned) == 1 })
+	hidden := b.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Metadata}, Topic: "t", Err: kerr.UnknownTopicOrPartition, Count: -1})
+	b.poll("its end", func() bool { return len(h.reader.(*reader).table.topicIDs()) == 0 })
+
+	loading := b.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.OffsetFetch}, TopLevel: true, Err: kerr.CoordinatorLoadInProgress, Count: -1})
+	hidden.Remove()
+	h.untilPending(true)
+	loading.Remove()
+	h.until("the stream again, at its latest", func() bool { return len(h.assigned) > 1 && h.assigned[1].Initial == sdk.StartLatest })
+	h.toldLast(there("t"))
+}
+
+func TestPartitionsOfADeletedTopicDoNotCount(t *testing.T) {
+	for exists, lacks := range map[string]bool{"t": false, "other": true} {
+		r := &reader{table: tableAt(t, 0, 0), cluster: &cluster{topics: map[string]topicInfo{exists: {leaders: map[int32]leader{0: {}}}}}}
+		if r.lacksPartitions() != lacks {
+			t.Errorf("with topic %s, lacksPartitions is not %t", exists, lacks)
+		}
+	}
 }

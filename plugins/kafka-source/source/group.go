@@ -40,7 +40,7 @@ func (r *reader) groupCallbacks(ctx context.Context) groupCallbacks {
 			r.joined.Store(false)
 			r.givingUp(ctx, parts)
 			r.lost(parts, "the group membership was lost, joining again")
-			r.givenUp(parts)
+			r.givenUp(ctx, parts)
 		},
 		shared: func(mine map[string][]int32) {
 			r.lost(r.table.others(mine), "the group shares out its partitions eagerly now, and others have some of them")
@@ -59,7 +59,7 @@ func (r *reader) revoked(ctx context.Context, parts map[string][]int32) {
 	runs := r.table.halt(parts)
 	r.announcing.Unlock()
 	r.givingUp(ctx, parts)
-	defer r.givenUp(parts)
+	defer r.givenUp(ctx, parts)
 	deadline := time.Now().Add(r.set.RevokeTimeout)
 	if len(runs) > 0 && ctx.Err() == nil {
 		wait, cancel := context.WithDeadline(ctx, deadline)
@@ -84,8 +84,11 @@ func (r *reader) givingUp(ctx context.Context, parts map[string][]int32) {
 	}
 }
 
-func (r *reader) givenUp(parts map[string][]int32) {
+func (r *reader) givenUp(ctx context.Context, parts map[string][]int32) {
 	r.others.leave(parts, false)
+	if ctx.Err() == nil {
+		r.tellTopicsAgain()
+	}
 	wake(r.othersWanted)
 }
 
@@ -165,6 +168,7 @@ func (r *reader) announceThese(ctx context.Context, parts []partition) error {
 	if len(list) == 0 {
 		return nil
 	}
+	r.hasAnnounced = true
 	return r.events.Assigned(ctx, list)
 }
 

@@ -39,9 +39,10 @@ type reader struct {
 	// announcing is held while the host is told about streams, so that it
 	// hears of a stream before it hears of its end.
 	announcing sync.Mutex
-	// recreated holds the topics that were created anew while this source was
-	// open. Guarded by announcing.
-	recreated map[string]bool
+	// formerIDs holds the id that a topic had when it first went away. Guarded by announcing.
+	formerIDs map[string][16]byte
+	// hasAnnounced: the host has been given a stream. Guarded by announcing.
+	hasAnnounced bool
 	// told is what the host was last told about the topics: what the last survey
 	// found or, where the brokers do not answer, that. silent has the topics of
 	// which that is so, and why. Guarded by announcing.
@@ -81,7 +82,7 @@ func open(set *Settings, log *slog.Logger, ev sdk.Events, listener waitListener)
 		lagWanted:      make(chan struct{}, 1),
 		othersWanted:   make(chan struct{}, 1),
 		others:         newElsewhere(),
-		recreated:      make(map[string]bool),
+		formerIDs:      make(map[string][16]byte),
 		cancel:         cancel,
 	}
 	connected, hangUp := context.WithCancel(context.Background())

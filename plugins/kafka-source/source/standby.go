@@ -2,6 +2,7 @@ package source
 
 import (
 	"context"
+	"slices"
 	"time"
 )
 
@@ -26,8 +27,14 @@ func (r *reader) watchStandby(ctx context.Context) {
 	}
 }
 
+// lacksPartitions does not count those of deleted topics, which the group may leave assigned.
 func (r *reader) lacksPartitions() bool {
-	return len(r.table.others(nil)) == 0 && len(r.cluster.current()) > 0
+	for topic, nums := range r.table.others(nil) {
+		if slices.ContainsFunc(nums, func(n int32) bool { return r.cluster.has(partition{topic, n}) }) {
+			return false
+		}
+	}
+	return len(r.cluster.current()) > 0
 }
 
 // readElsewhere reports whether this member stands by, and others have committed all that a topic had.

@@ -42,7 +42,7 @@ func (s *Settings) checkStart() (d sdk.Diagnostics) {
 func (r *reader) partsAtFirst(id sdk.Stream, held committedOffsets, count int) int {
 	_, thereAtOpen := r.firstParts[id.Topic]
 	switch {
-	case r.recreated[id.Topic]:
+	case r.wasRecreated(id.Topic):
 		return 0
 	case r.set.storeManaged():
 		return r.firstParts[id.Topic]

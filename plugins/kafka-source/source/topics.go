@@ -15,6 +15,10 @@ import (
 func (r *reader) tellTopics(missing map[string]error) {
 	r.announcing.Lock() // so that what is told last is newest
 	defer r.announcing.Unlock()
+	r.tellTopicsLocked(missing)
+}
+
+func (r *reader) tellTopicsLocked(missing map[string]error) {
 	now, behind := r.cluster.current(), r.behind()
 	var list []sdk.Topic
 	names := r.topicNames(now, missing)
@@ -39,8 +43,19 @@ func (r *reader) tellTopics(missing map[string]error) {
 			list = append(list, r.elsewhereTopic(of))
 		}
 	}
-	r.missing, r.lacking, r.surveyed = missing, lacking, list
+	r.missing, r.lacking, r.surveyed = missing, lacking, append(list, r.upcoming(now)...)
 	r.tell()
+}
+
+// upcoming lists the topics with partitions that are about to be announced. A host
+// that has other streams would not wait for them. The caller holds announcing.
+func (r *reader) upcoming(now map[string]topicInfo) (list []sdk.Topic) {
+	for _, p := range r.table.unannounced() {
+		if _, exists := now[p.topic].leaders[p.num]; exists && r.hasAnnounced {
+			list = append(list, sdk.Topic{Name: p.topic, Presence: sdk.TopicPending, Reason: "some of its partitions have yet to be started"})
+		}
+	}
+	return slices.Compact(list)
 }
 
 // answered tells the host that the brokers answer, or with an error, that they

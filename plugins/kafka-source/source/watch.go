@@ -114,19 +114,20 @@ func (r *reader) replaceTopics() {
 		if !ok || info.id == id {
 			continue
 		}
-		recreated := id != [16]byte{} // else an upgrade of the brokers has given it an id
-		if recreated {
+		if id != [16]byte{} { // else an upgrade of the brokers has given it an id
 			r.log.Warn("the topic was deleted and created again: it is another stream now", "topic", topic)
+			r.noteFormerID(topic, id)
 		}
-		r.announceAnew(topic, info.id, recreated)
+		r.announceAnew(topic, info.id)
 	}
 }
 
 // announceAnew ends a topic's runs, unless they read the one with this id.
-func (r *reader) announceAnew(topic string, id [16]byte, recreated bool) {
+func (r *reader) announceAnew(topic string, id [16]byte) {
 	r.announcing.Lock()
-	r.recreated[topic] = r.recreated[topic] || recreated
-	r.tellLost(r.table.replace(topic, id))
-	r.announcing.Unlock()
+	defer r.announcing.Unlock()
+	gone := r.table.replace(topic, id)
+	r.tellTopicsLocked(r.missing) // first, or the host could think that it has caught up
+	r.tellLost(gone)
 	r.wantAnnouncement()
 }
