@@ -408,7 +408,7 @@ func (r *simReader) fetch(who string, credit int64) (b *sdk.Batch, gaps []sdk.Ga
 			x.halted = true
 			s.step("gap", who, p, x.next, p.start)
 			gaps = append(gaps, sdk.Gap{Stream: p.key, Run: x.id, Wanted: x.next, Available: p.start, Cause: sdk.GapOutOfRange, Reason: "retention"})
-		case s.pr.kind == cutLogs && r.owns(p) && p.wasCut(x):
+		case s.pr.kind == cutLogs && !p.deleted && p.wasCut(x): // a fetch notices that, in the group or not
 			x.halted = true
 			gaps = append(gaps, p.divergence(x))
 		case x.next < p.end && x.next >= p.start && (len(b.Spans) == 0 || int64(fb.Size()) < room) && s.roll(who, 3) > 0:

@@ -94,7 +94,7 @@ func (s *starter) voids(i int) []coverage.Void {
 		voids = append(voids, s.plan[i].Void)
 	}
 	g := s.gaps[i]
-	if g == nil || g.Available <= s.plan[i].Position {
+	if g == nil || s.passesCut(i) || g.Available <= s.plan[i].Position {
 		return voids
 	}
 	if s.covered[i] == nil {
@@ -108,6 +108,12 @@ func (s *starter) voids(i int) []coverage.Void {
 	}
 	s.plan[i].Position = after.FirstHole()
 	return voids
+}
+
+// passesCut reports whether stream i goes on as a successor. The gap that its predecessor
+// met says nothing of what the successor's log has.
+func (s *starter) passesCut(i int) bool {
+	return s.successors[i] != (sdk.Stream{}) || offsetstore.Succeeds(s.names[i].Stream, s.keys[i])
 }
 
 // raiseFloors moves the lanes' live floors up to the start positions, which leaves

@@ -90,3 +90,26 @@ func createdAgain(t *testing.T, p *topic, s store, addrs []string) {
 		t.Errorf("rows of %d incarnations, want two", len(s.rows(t)))
 	}
 }
+
+// Without topic ids, a topic that is created anew is only a log that ends too early.
+func TestShorterLogIsReadWhole(t *testing.T) {
+	t.Parallel()
+	both(t, func(t *testing.T, s store) {
+		brokers := fake(t, kfake.MaxVersions(kversion.V2_7_0())).ListenAddrs()
+		p := newTopic(t, brokers, "orders")
+		p.produce("old", 100)
+		h := run(t, p, s, goOn)
+		h.untilCommitted(100)
+		h.stop()
+		if _, err := p.admin.DeleteTopic(t.Context(), p.name); err != nil {
+			t.Fatal(err)
+		}
+		p = newTopic(t, brokers, p.name)
+		p.produce("new", 30)
+
+		h = run(t, p, s, goOn)
+		h.untilCommitted(30)
+		h.stop()
+		want(t, s, "~1", 0, words("new", 30)...)
+	})
+}
