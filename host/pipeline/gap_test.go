@@ -46,3 +46,19 @@ func TestOutdatedGapSkipsNothingOfASuccessor(t *testing.T) {
 		})
 	}
 }
+
+// Its name is new to the source's server even if its position is not.
+func TestSuccessorsStartIsCommitted(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		topic := newTopic(1, 30)
+		cfg, src := config(topic, &fakeSink{store: newStore()}), &fakeSource{topic: topic}
+		cfg.Source, cfg.SourceCaps.Renames, cfg.OnDivergence = src, true, DivergenceNewIncarnation
+		time.AfterFunc(time.Second, func() {
+			src.reader().ev.Gap(sdk.Gap{Stream: part(0), Run: src.reader().runOf(part(0)), Wanted: 31, Available: 30, Cause: sdk.GapDiverged})
+		})
+		err := runFor(t, cfg, time.Minute)
+		if at := topic.committedAt(offsetstore.Successor(part(0))); err != nil || at != 30 {
+			t.Errorf("committed at %d (%v), want 30", at, err)
+		}
+	})
+}

@@ -126,6 +126,9 @@ func (s *sim) deleteTopic() {
 	if len(ps) == 0 || len(s.streams) > 80 || slices.ContainsFunc(ps, func(p *simStream) bool { return p.names[0].key.Incarnation == "" && !p.seen }) {
 		return // or it could be taken for what it was before it had a name
 	}
+	if len(s.backup) > 0 && ps[0].names[0].key.Incarnation == "" {
+		s.backUpRaw() // so could it after a restore to the time without names
+	}
 	old := ps[s.roll("conductor", len(ps))].at
 	marks := map[int32]*simLog{}
 	for _, p := range ps {

@@ -82,7 +82,7 @@ func (s *sim) restoreRaw() {
 		if !ok {
 			old = simStream{simLog: p.simLog, key: p.key, name: p.name, wrote: map[int64]int64{}}
 		}
-		*p, p.under = old.copied(), nil
+		*p, p.under, p.seen = old.copied(), nil, false
 	}
 }
 
