@@ -16,7 +16,9 @@ type Source interface {
 // Reader is an open source. Calls may run beside each other, and beside the
 // source's own calls of Events; Close ends all of them.
 type Reader interface {
-	// Resolve turns symbolic positions into numbers.
+	// Resolve turns symbolic positions into numbers. It may leave out streams that
+	// it cannot answer for yet. The host starts the others and asks again for these;
+	// if none can be answered, return the reason as an error.
 	Resolve(context.Context, []Query) ([]Resolved, error)
 	// Start begins a run at a position that the host has decided on. The
 	// first span's From is that position. A stream that runs already is

@@ -56,7 +56,7 @@ func (s *starter) inheritNames(ctx context.Context, lookup offsetstore.Lookup) e
 func (s *starter) heldFromEarliest(ctx context.Context, heirs map[sdk.Stream]offsetstore.Name) (map[sdk.Stream]bool, error) {
 	earliest, err := s.earliestOf(ctx, heirs)
 	if err != nil {
-		return nil, fmt.Errorf("resolve the earliest positions: %w", sourceError{err})
+		return nil, fmt.Errorf("resolve the earliest positions: %w", err)
 	}
 	whole := map[sdk.Stream]bool{}
 	appending := slices.DeleteFunc(slices.Clone(s.cfg.Secondaries), func(x Secondary) bool { return x.Caps.Upserts }) // those list all from 0
@@ -73,10 +73,10 @@ func (s *starter) earliestOf(ctx context.Context, heirs map[sdk.Stream]offsetsto
 	for stream := range heirs {
 		queries = append(queries, sdk.Query{Stream: stream, At: sdk.StartEarliest})
 	}
-	got, err := s.src.reader.Resolve(ctx, queries)
+	positions, err := s.resolve(ctx, queries)
 	earliest := map[sdk.Stream]int64{}
-	for _, r := range got {
-		earliest[heirs[r.Stream].Stream] = r.Position
+	for _, q := range queries {
+		earliest[heirs[q.Stream].Stream] = positions[q.Stream]
 	}
 	return earliest, err
 }

@@ -21,6 +21,7 @@ type ownedSource struct {
 	refuseStart  func([]sdk.Start) error
 	refuseDrop   func([]uint64) error
 	resolveErr   func([]sdk.Query) error
+	unanswered   func(sdk.Query) bool
 	takes        time.Duration // a commit
 	commits, max atomic.Int32  // under way, and the most of them
 }
@@ -73,6 +74,9 @@ func (r ownedReader) Resolve(ctx context.Context, qs []sdk.Query) ([]sdk.Resolve
 		if err := r.s.resolveErr(qs); err != nil {
 			return nil, err
 		}
+	}
+	if r.s.unanswered != nil {
+		qs = slices.DeleteFunc(slices.Clone(qs), r.s.unanswered)
 	}
 	return r.Reader.Resolve(ctx, qs)
 }

@@ -254,7 +254,7 @@ func (r *simReader) Resolve(ctx context.Context, qs []sdk.Query) (out []sdk.Reso
 		}
 		return nil
 	})
-	return out, err
+	return slices.DeleteFunc(out, func(sdk.Resolved) bool { return r.s.churnFault(r.h.name, "a position is left out") }), err
 }
 
 func (r *simReader) Start(ctx context.Context, sts []sdk.Start) error {

@@ -7,7 +7,7 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// A source fails a request as a whole. Splitting a start keeps one stream from holding up the others.
+// A start succeeds or fails as a whole. Splitting it keeps one stream from holding up the others.
 
 // sourceError is the source's answer to a step of a start.
 type sourceError struct{ error }
@@ -26,15 +26,23 @@ func (s *starter) spansTopics() bool {
 	return slices.ContainsFunc(s.keys, func(k sdk.Stream) bool { return k.Topic != s.keys[0].Topic })
 }
 
-// splitByTopic runs on the loop.
-func (s *starter) splitByTopic() {
-	topics := map[string][]*stream{}
+// partlyUnresolved returns the streams for which err lacks a position, unless that is all of them.
+func (s *starter) partlyUnresolved(err error) map[sdk.Stream]bool {
+	if e, ok := errors.AsType[unresolvedError](err); ok && len(e.streams) < len(s.streams) {
+		return e.streams
+	}
+	return nil
+}
+
+// splitBy, on the loop, starts the streams of each key together.
+func splitBy[K comparable](s *starter, key func(*stream) K) {
+	groups := map[K][]*stream{}
 	for _, st := range s.streams {
 		if s.owns(st) {
-			topics[st.key.Topic] = append(topics[st.key.Topic], st)
+			groups[key(st)] = append(groups[key(st)], st)
 		}
 	}
-	for _, streams := range topics {
+	for _, streams := range groups {
 		s.handOver(streams)
 	}
 }

@@ -31,15 +31,58 @@ func TestOneStreamDoesNotHoldUpTheOthers(t *testing.T) {
 				if err := runFor(t, cfg, time.Minute); err != nil {
 					t.Fatal(err)
 				}
-				for stream := range topic.ends {
-					if n := sink.store.raw(stream).Epoch.Number; n != 1 {
-						t.Errorf("%s was acquired %d times", stream, n)
-					}
-				}
+				wantOneEpochEach(t, topic, sink.store)
 				delete(topic.ends, bad)
 				wantAll(t, topic, sink.store)
 			})
 		})
+	}
+}
+
+func TestPartitionThatIsLeftOutStartsLater(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		topic, sink, back := newTopic(3, 30), &fakeSink{store: newStore()}, time.Now().Add(time.Minute)
+		cfg := config(topic, sink)
+		cfg.Source = &ownedSource{fakeSource: fakeSource{topic: topic}, unanswered: func(q sdk.Query) bool {
+			return q.Stream == part(1) && time.Now().Before(back)
+		}}
+		time.AfterFunc(10*time.Second, func() {
+			for p, want := range []int64{30, sdk.NoPosition, 30} {
+				if got := topic.committedAt(part(p)); got != want {
+					t.Errorf("after ten seconds, partition %d is committed at %d, want %d", p, got, want)
+				}
+			}
+		})
+		if err := New(cfg).Run(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		wantAll(t, topic, sink.store)
+		wantOneEpochEach(t, topic, sink.store)
+	})
+}
+
+func TestKnownPositionDoesNotWaitForAnUnknownOne(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		topic, sink := newTopic(2, 30), &fakeSink{store: newStore()}
+		sink.store.hold(part(0), coverage.Interval{Next: 10})
+		cfg := config(topic, sink)
+		cfg.Source = &ownedSource{fakeSource: fakeSource{topic: topic}, resolveErr: refusing(part(1), errors.New("no leader"))}
+		if err := runFor(t, cfg, time.Minute); err != nil {
+			t.Fatal(err)
+		}
+		if got := sink.store.raw(part(0)).Set.FirstHole(); got != 30 {
+			t.Errorf("stored up to %d, want 30", got)
+		}
+		wantOneEpochEach(t, topic, sink.store)
+	})
+}
+
+func wantOneEpochEach(t *testing.T, topic *fakeTopic, store *fakeStore) {
+	t.Helper()
+	for stream := range topic.ends {
+		if n := store.raw(stream).Epoch.Number; n != 1 {
+			t.Errorf("%s was acquired %d times", stream, n)
+		}
 	}
 }
 

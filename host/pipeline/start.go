@@ -84,14 +84,16 @@ func (s *starter) run(ctx context.Context) {
 
 // endsWith acts on an attempt's result, and reports whether s is done.
 func (s *starter) endsWith(err error, retries int) bool {
-	switch {
+	switch unresolved := s.partlyUnresolved(err); {
 	case err == nil || errors.Is(err, errNothingToStart):
 	case sdk.KindOf(err) == sdk.KindFatal:
 		s.box.post(func() { s.halt(err) })
 	case disowned(err):
 		s.box.post(func() { s.splitByStream(err) })
+	case unresolved != nil:
+		s.box.post(func() { splitBy(s, func(st *stream) bool { return unresolved[st.assignment.Stream] }) })
 	case fromSource(err) && retries >= retriesTogether && s.spansTopics():
-		s.box.post(s.splitByTopic)
+		s.box.post(func() { splitBy(s, func(st *stream) string { return st.key.Topic }) })
 	default:
 		return false
 	}

@@ -28,21 +28,12 @@ func (s *starter) decide(ctx context.Context) error {
 	if len(queries) == 0 {
 		return nil
 	}
-	got, err := s.src.reader.Resolve(ctx, queries)
+	positions, err := s.resolve(ctx, queries)
 	if err != nil {
-		return fmt.Errorf("resolve start positions: %w", sourceError{err})
+		return fmt.Errorf("resolve start positions: %w", err)
 	}
 	for _, i := range asked {
-		at := sdk.NoPosition
-		for _, r := range got {
-			if r.Stream == s.assigned[i].Stream {
-				at = r.Position
-			}
-		}
-		if at < 0 {
-			return sourceError{fmt.Errorf("resolve start positions: the source gave none for %s", s.assigned[i].Stream)}
-		}
-		s.plan[i] = s.plan[i].Resolved(at)
+		s.plan[i] = s.plan[i].Resolved(positions[s.assigned[i].Stream])
 	}
 	return nil
 }

@@ -111,6 +111,16 @@ func (in *inbox) expectsStreams() bool {
 	})
 }
 
+func (in *inbox) noteUnresolved(queries []sdk.Query, resolved []sdk.Resolved) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	for _, q := range queries {
+		if !slices.ContainsFunc(resolved, func(r sdk.Resolved) bool { return r.Stream == q.Stream }) {
+			in.notes = append(in.notes, fmt.Sprintf("%s/%d was not read: the source cannot say where it begins.", q.Stream.Topic, q.Stream.Partition))
+		}
+	}
+}
+
 func (in *inbox) begin(resolved []sdk.Resolved) (starts []sdk.Start) {
 	in.mu.Lock()
 	defer in.mu.Unlock()

@@ -121,5 +121,6 @@ func (r reading) start(ctx context.Context, queries []sdk.Query) error {
 	if err != nil {
 		return err
 	}
+	r.in.noteUnresolved(queries, resolved)
 	return r.Start(ctx, r.in.begin(resolved))
 }

@@ -11,6 +11,9 @@ import (
 	"github.com/twg-io/twg/sdk/frame"
 )
 
+// leaderless is the length of a partition that Resolve leaves out.
+const leaderless = -2
+
 // topic has partitions of given lengths; a negative one never answers. Commit panics.
 type topic struct {
 	sdk.Plugin
@@ -34,7 +37,9 @@ func (s *topic) Open(ctx context.Context, ev sdk.Events) (sdk.Reader, error) {
 
 func (s *topic) Resolve(_ context.Context, queries []sdk.Query) (out []sdk.Resolved, _ error) {
 	for _, q := range queries {
-		out = append(out, sdk.Resolved{Stream: q.Stream})
+		if s.lengths[q.Stream.Partition] != leaderless {
+			out = append(out, sdk.Resolved{Stream: q.Stream})
+		}
 	}
 	return out, nil
 }
@@ -71,6 +76,7 @@ func TestSources(t *testing.T) {
 		"of each alike":     {[]int64{9, 0, 9}, "t/0 position 0 =|t/0 position 1 =|t/2 position 0 =||"},
 		"behind empty ones": {append(make([]int64, 40), 1), "t/40 position 0 =||"},
 		"one is silent":     {[]int64{-1, 1}, "t/1 position 0 =||Not all streams were read: the source has sent nothing for 1m0s."},
+		"one has no leader": {[]int64{leaderless, 1}, "t/1 position 0 =||t/0 was not read: the source cannot say where it begins."},
 		"all are silent":    {[]int64{-1}, "error: the source has sent nothing for 1m0s"},
 		"empty":             {[]int64{0}, "error: there are no records"},
 		"absent":            {nil, `error: there are no records. Topic "t" was not read: it does not exist.`},

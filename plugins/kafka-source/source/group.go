@@ -140,12 +140,11 @@ func (r *reader) announce(ctx context.Context) {
 // announceThese announces those of parts that exist. watchMetadata looks out
 // for the others.
 func (r *reader) announceThese(ctx context.Context, parts []partition) error {
-	missing, err := r.cluster.refresh(ctx)
+	missing, err := r.refreshNow(ctx)
 	if err != nil {
 		return err
 	}
 	r.survey(missing)
-	r.wantMetadata() // whoever leads the new partitions must be fetched from
 	// What appears while the offsets are read would seem to have none.
 	parts = slices.DeleteFunc(parts, func(p partition) bool { return !r.hasPartition(p) })
 	held, err := r.held(ctx)

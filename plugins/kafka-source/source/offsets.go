@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -77,8 +78,7 @@ func collectOffsets(shards []kgo.ResponseShard, at map[partition]int64) (map[par
 	return answers, nil
 }
 
-// resolve turns the queries into positions. It fails as a whole: a host that
-// got half of the answers would have to ask again anyhow.
+// resolve turns the queries into positions.
 func (r *reader) resolve(ctx context.Context, queries []sdk.Query) ([]sdk.Resolved, error) {
 	at := make(map[partition]int64, len(queries))
 	for _, q := range queries {
@@ -94,7 +94,7 @@ func (r *reader) resolve(ctx context.Context, queries []sdk.Query) ([]sdk.Resolv
 	}
 	// A topic that was created anew in between would give positions of
 	// another stream.
-	if _, err := r.cluster.refresh(ctx); err != nil {
+	if _, err := r.refreshNow(ctx); err != nil {
 		return nil, sdk.Errorf(sdk.KindRetryable, "read metadata", "%w", err)
 	}
 	return r.resolved(queries, answers)
@@ -139,28 +139,42 @@ func (r *reader) offsetsOrEnds(ctx context.Context, at map[partition]int64) (_ m
 	return answers, err
 }
 
-func (r *reader) resolved(queries []sdk.Query, answers map[partition]answer) ([]sdk.Resolved, error) {
-	list := make([]sdk.Resolved, 0, len(queries))
+// resolved leaves out what may be known later, such as a partition without a leader. If that
+// is everything, it says why.
+func (r *reader) resolved(queries []sdk.Query, answers map[partition]answer) (list []sdk.Resolved, why error) {
 	for _, q := range queries {
-		p := partition{q.Stream.Topic, q.Stream.Partition}
-		id, _, _, ok := r.cluster.identify(p)
-		if !ok { // deleted, or the broker that was asked has not heard of it yet
-			return nil, sdk.Errorf(sdk.KindRetryable, "resolve "+q.Stream.String(), "the brokers do not know the topic at the moment")
+		switch at, err := r.positionOf(q.Stream, answers); {
+		case err == nil:
+			list = append(list, sdk.Resolved{Stream: q.Stream, Position: at})
+		case sdk.KindOf(err) != sdk.KindRetryable:
+			return nil, err
+		default:
+			why = cmp.Or(why, err)
 		}
-		if id != q.Stream {
-			r.wantMetadata() // so that the stream that it is now gets announced
-			return nil, sdk.Errorf(sdk.KindRetryable, "resolve "+q.Stream.String(), "the brokers have another topic of that name")
-		}
-		a := answers[p]
-		if fatal := r.judgeAnswer(p, a.err); fatal != nil {
-			return nil, fatal
-		}
-		if a.err != nil || a.position < 0 {
-			return nil, sdk.Errorf(sdk.KindRetryable, "resolve "+q.Stream.String(), "the broker gave no position: %w", a.err)
-		}
-		list = append(list, sdk.Resolved{Stream: q.Stream, Position: a.position})
+	}
+	if len(list) == 0 {
+		return nil, why
 	}
 	return list, nil
+}
+
+func (r *reader) positionOf(s sdk.Stream, answers map[partition]answer) (int64, error) {
+	p, op := partition{s.Topic, s.Partition}, "resolve "+s.String()
+	id, _, _, ok := r.cluster.identify(p)
+	if !ok { // deleted, or the broker that was asked has not heard of it yet
+		return 0, sdk.Errorf(sdk.KindRetryable, op, "the brokers do not know the topic at the moment")
+	}
+	if id != s {
+		return 0, sdk.Errorf(sdk.KindRetryable, op, "the brokers have another topic of that name")
+	}
+	a := answers[p]
+	if fatal := r.judgeAnswer(p, a.err); fatal != nil {
+		return 0, fatal
+	}
+	if a.err != nil || a.position < 0 {
+		return 0, sdk.Errorf(sdk.KindRetryable, op, "the broker gave no position: %w", a.err)
+	}
+	return a.position, nil
 }
 
 // judgeAnswer keeps the host from asking for ever for a position that is refused.

@@ -150,6 +150,9 @@ func (r *reader) Start(_ context.Context, starts []sdk.Start) error {
 	if err := r.table.start(starts, r.histories(starts)); err != nil {
 		return err
 	}
+	if r.table.anyRun(r.leaderless) {
+		r.wantMetadata()
+	}
 	wake(r.lagWanted)
 	return nil
 }

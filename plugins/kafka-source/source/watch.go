@@ -42,15 +42,16 @@ const leaderEvery = time.Second
 // partition has no leader nobody fetches from it, and so nobody finds out that
 // it has one again. The same is true of a topic that is not there.
 func (r *reader) metadataAge() time.Duration {
-	leaderless := func(x *run) bool {
-		l, ok := r.cluster.leader(x)
-		return !ok || l.broker < 0
-	}
 	awaited := !r.set.storeManaged() && len(r.table.unannounced()) > 0
-	if awaited || r.unread() || r.table.anyRun(leaderless) {
+	if awaited || r.unread() || r.table.anyRun(r.leaderless) {
 		return min(leaderEvery, r.set.MetadataMaxAge)
 	}
 	return r.set.MetadataMaxAge
+}
+
+func (r *reader) leaderless(x *run) bool {
+	l, ok := r.cluster.leader(x)
+	return !ok || l.broker < 0
 }
 
 func (r *reader) fetchFromAll(ctx context.Context, fetching map[int32]bool) {
@@ -60,6 +61,13 @@ func (r *reader) fetchFromAll(ctx context.Context, fetching map[int32]bool) {
 			r.wg.Go(func() { r.fetchFrom(ctx, id) })
 		}
 	}
+}
+
+// refreshNow is for those who cannot wait for watchMetadata. That has to look as well: only it
+// acts on a new broker, leader or topic, and it would take the fresh picture for a quiet one.
+func (r *reader) refreshNow(ctx context.Context) (missing map[string]error, err error) {
+	defer r.wantMetadata()
+	return r.cluster.refresh(ctx)
 }
 
 func (r *reader) refreshMetadata(ctx context.Context, known map[string]string) {
