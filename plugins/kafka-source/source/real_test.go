@@ -4,6 +4,8 @@ package source
 
 import (
 	"context"
+	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -49,9 +51,20 @@ func ownBrokers(t *testing.T, n int) (*kafka.Cluster, *broker) {
 	return c, connect(t, c.Addrs())
 }
 
-// name is the test's topic and group.
+// rounds has the runs of each test so far; with -count they share one broker.
+var rounds = struct {
+	sync.Mutex
+	of map[string][]*testing.T
+}{of: map[string][]*testing.T{}}
+
+// name is the topic and group of this run of the test.
 func name(t *testing.T) string {
-	return strings.NewReplacer("/", ".", " ", "_", ",", "").Replace(t.Name())
+	rounds.Lock()
+	defer rounds.Unlock()
+	if !slices.Contains(rounds.of[t.Name()], t) {
+		rounds.of[t.Name()] = append(rounds.of[t.Name()], t)
+	}
+	return fmt.Sprint(strings.NewReplacer("/", ".", " ", "_", ",", "").Replace(t.Name()), "-", len(rounds.of[t.Name()]))
 }
 
 // set makes a topic's configuration from pairs.
