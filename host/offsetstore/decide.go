@@ -32,6 +32,8 @@ type Decision struct {
 	CommitFirst bool
 	// atMost bounds a resolved position, so that what has expired unread shows as a gap.
 	atMost *int64
+	// anew: the stream is a successor that does not continue the one before.
+	anew bool
 }
 
 // Decide chooses where assigned stream a starts, which the store calls name.
@@ -164,7 +166,11 @@ func (d Decision) Resolved(position int64) Decision {
 		position = min(position, *d.atMost)
 	}
 	d.Position, d.Resolve = position, nil
-	if !d.CommitFirst && (position > 0 || !d.Lasting) {
+	switch {
+	case d.CommitFirst:
+	case d.anew:
+		d.Void = BeginsAnew(position)
+	case position > 0 || !d.Lasting:
 		d.Void = Begins(position)
 	}
 	return d
@@ -185,7 +191,7 @@ func AtCut(a sdk.Assignment, g sdk.Gap, cov *coverage.Set) Decision {
 	case isKnown(cov): // decided already
 		return Decision{Position: cov.FirstHole()}
 	case g.Cause != sdk.GapDiverged:
-		return Decision{Resolve: &sdk.Query{Stream: a.Stream, At: sdk.StartEarliest}, CommitFirst: cov == nil}
+		return Decision{Resolve: &sdk.Query{Stream: a.Stream, At: sdk.StartEarliest}, CommitFirst: cov == nil, anew: true}
 	case cov == nil:
 		return Decision{Position: g.Available, CommitFirst: true}
 	}
@@ -200,38 +206,14 @@ func Begins(position int64) coverage.Void {
 	return coverage.Void{Interval: coverage.Interval{Next: position}, Reason: coverage.BeforeStart}
 }
 
-// CursorOf is the cursor to give to a start of a stream at a position, of those
-// that the store has. A stream that has gone on behind a cut and holds nothing
-// yet is given the one of the last stream before it that has one: the source
-// knows by it what is below the cut.
-func CursorOf(name sdk.Stream, position int64, cov *coverage.Set, skipped coverage.Void, have map[sdk.Stream]sdk.Cursor) []byte {
-	if c, ok := have[name]; ok {
-		if resumes(c.Position, position, cov, skipped) {
-			return c.Token
-		}
-		return nil
+// BeginsAnew is Begins for a successor that does not continue the stream before it: one
+// that was reset, or whose log is another one.
+func BeginsAnew(position int64) coverage.Void {
+	v := Begins(position)
+	if position > 0 {
+		v.Reason = coverage.Seek
 	}
-	if cov == nil || len(cov.Held()) > 0 {
-		return nil
-	}
-	for _, before := range Predecessors(name) {
-		if c, ok := have[before]; ok {
-			return c.Token
-		}
-	}
-	return nil
-}
-
-// resumes reports whether a cursor may be given to a start at a position: what
-// lies between was read, or is gone at the source, and was not skipped by a
-// seek, behind which the source has never looked.
-func resumes(cursor, position int64, cov *coverage.Set, skipped coverage.Void) bool {
-	for _, v := range append([]coverage.Void{skipped}, cov.Voids()...) {
-		if v.Reason == coverage.Seek && v.From < position && v.Next > cursor {
-			return false
-		}
-	}
-	return cursor <= position
+	return v
 }
 
 // GapVoids are the parts of a gap [wanted, available) that raw lacks.

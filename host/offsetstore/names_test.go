@@ -150,6 +150,11 @@ func TestCursorOf(t *testing.T) {
 	seek.AddVoid(coverage.Void{Interval: iv(10, 20), Reason: coverage.Seek})
 	gone.AddVoid(coverage.Void{Interval: iv(10, 20), Reason: coverage.Retention})
 	cut.AddVoid(coverage.Void{Interval: iv(0, 10), Reason: coverage.BeforeStart})
+	reset, resetToZero := set(), set()
+	reset.AddVoid(BeginsAnew(10))
+	resetToZero.AddVoid(BeginsAnew(0))
+	resetToZero.AddVoid(coverage.Void{Interval: iv(0, 10), Reason: coverage.Retention})
+	anotherLog := AtCut(sdk.Assignment{}, sdk.Gap{Cause: sdk.GapOutOfRange}, set()).Resolved(10).Void
 	none := coverage.Void{}
 	for _, c := range []struct {
 		name       string
@@ -170,6 +175,10 @@ func TestCursorOf(t *testing.T) {
 		{"of the stream before the cut", "i~1", 30, 10, cut, none, true},
 		{"of the one before that", "i", 30, 10, cut, none, true},
 		{"of the one before, and something was read since", "i", 5, 12, set(iv(10, 12)), none, false},
+		{"of the stream before a reset", "i~1", 5, 10, reset, none, false},
+		{"of the one before a reset to 0, which has expired", "i~1", 5, 10, resetToZero, none, false},
+		{"of another log", "i~1", 5, 10, set(), anotherLog, false},
+		{"of its own, after a reset", "i~2", 10, 10, reset, none, true},
 		{"of another", "i~3", 5, 10, cut, none, false},
 		{"no store", "i", 5, 10, nil, none, false},
 	} {

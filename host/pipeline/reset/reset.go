@@ -66,7 +66,7 @@ func Apply(ctx context.Context, store sdk.OffsetStore, owner string, lanes []str
 		}
 		// No host delivers the old stream live any more: all of it is recovery's.
 		floors = append(floors, sdk.CoverageRecord{Stream: s.Old, Epoch: epochs[s.Old], LiveFloor: max(heldEnd(sets[s.Old]), sets[s.Old].FirstHole())})
-		beginnings = append(beginnings, sdk.CoverageRecord{Stream: s.New, Epoch: epochs[s.New], Void: []coverage.Void{offsetstore.Begins(s.From)}})
+		beginnings = append(beginnings, sdk.CoverageRecord{Stream: s.New, Epoch: epochs[s.New], Void: []coverage.Void{offsetstore.BeginsAnew(s.From)}})
 	}
 	for _, lane := range lanes {
 		if err := store.Record(ctx, lane, floors); err != nil {

@@ -5,8 +5,6 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/twmb/franz-go/pkg/kerr"
-
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -25,8 +23,7 @@ func (r *reader) outOfRange(ctx context.Context, x *run) (part, bool) {
 	case x.next > end:
 		return r.gapAt(x, end, sdk.GapOutOfRange, "the log ends before it")
 	}
-	r.fetchAgain(x, kerr.OffsetOutOfRange) // a leader that is not up to date
-	return part{}, false
+	return r.withinBounds(x)
 }
 
 // gapAt ends fetching for the run; the sender reports the gap behind what was

@@ -65,6 +65,8 @@ func (r *reader) readPartition(ctx context.Context, x *run, p *kmsg.FetchRespons
 	cut := epochEnd{p.DivergingEpoch.Epoch, p.DivergingEpoch.EndOffset}
 	if outside {
 		err = nil
+	} else {
+		x.refusedSince = time.Time{}
 	}
 	if err == nil && version < firstFetchWithCuts {
 		cut, err = r.askForCut(ctx, x)
@@ -76,6 +78,8 @@ func (r *reader) readPartition(ctx context.Context, x *run, p *kmsg.FetchRespons
 		r.fetchAgain(x, err)
 	case x.fromFollower() && (outside || cut.end >= 0):
 		r.backToLeader(x)
+	case cut.end >= 0 && x.lacksLaterLeader():
+		return r.anotherLog(x)
 	case cut.end >= 0:
 		return r.diverged(ctx, x, cut)
 	case outside:

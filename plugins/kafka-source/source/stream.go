@@ -68,6 +68,8 @@ type run struct {
 	route                    route
 	doubt                    recordbatch.Doubt
 	askedEpoch, checkedEpoch int32
+	// refusedSince, also the holder's, is since when every answer has called next out of range.
+	refusedSince time.Time
 	// retryAt keeps the run from being fetched after an error. Otherwise it is when
 	// the run last moved on.
 	retryAt time.Time
