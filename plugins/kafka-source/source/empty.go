@@ -29,10 +29,21 @@ func (r *reader) readEmpty(ctx context.Context, x *run, p *kmsg.FetchResponseTop
 	case x.fromFollower():
 		r.backToLeader(x)
 	case r.emptyTail(ctx, x, p.LastStableOffset):
-		r.advance(x, p.LastStableOffset, x.epochs)
-		return part{run: x, next: x.next}, true
+		return r.passTail(x, p.LastStableOffset), true
 	}
 	return part{}, false
+}
+
+// passTail forgets the epochs that were read if a later leader may have written what it
+// passes. The broker would otherwise find that the last of them ends early, as after a cut.
+func (r *reader) passTail(x *run, end int64) part {
+	epochs := x.epochs
+	forgets := epochs.last() >= 0 && epochs.last() < x.askedEpoch
+	if forgets {
+		epochs = nil
+	}
+	r.advance(x, end, epochs)
+	return part{run: x, next: end, forgetsEpochs: forgets}
 }
 
 // noteTransaction says so if all that is left lies behind an open transaction.

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"fmt"
 	"sync/atomic"
 	"testing"
 
@@ -8,6 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
+
+	"github.com/twg-io/twg/sdk"
 )
 
 // TestEmptyTail: an empty answer before the end of the log is passed only where
@@ -59,6 +62,44 @@ func TestEmptyTail(t *testing.T) {
 			h.untilCalm()
 		})
 	}
+}
+
+// A broker would take a position behind the end of the last epoch that was read for a truncation.
+func TestEmptyTailOfALaterLeader(t *testing.T) {
+	t.Parallel()
+	b := newBroker(t, kfake.NumBrokers(2))
+	b.create(1, "t", map[string]*string{"cleanup.policy": new("compact")})
+	b.fill("t", 0, 0, 10)
+	read := history{{b.epoch("t"), 0}}
+	b.moveLeader("t")
+	b.fill("t", 0, 10, 10)
+	b.ControlKey(int16(kmsg.Fetch), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		b.KeepControl()
+		req := r.(*kmsg.FetchRequest)
+		asked, resp := req.Topics[0].Partitions[0], emptyFetch(req, 20).(*kmsg.FetchResponse)
+		cut := asked.FetchOffset > 10 && asked.LastFetchedEpoch == read.last()
+		if d := &resp.Topics[0].Partitions[0].DivergingEpoch; cut {
+			d.Epoch, d.EndOffset = read.last(), 10
+		}
+		return resp, nil, cut || asked.FetchOffset < 20
+	})
+	b.ControlKey(int16(kmsg.ListOffsets), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		b.KeepControl()
+		req := r.(*kmsg.ListOffsetsRequest)
+		offset, special := map[int64]int64{atEarliestLocal: 0, atMaxTimestamp: 9}[req.Topics[0].Partitions[0].Timestamp]
+		return localOffset(req, offset, 0), nil, special
+	})
+	h, s := manual(t, b, b.settings("g", "t"))
+	if err := h.startAs(sdk.Start{Stream: s, Run: newRun(), Position: 10, Cursor: read.token()}); err != nil {
+		t.Fatal(err)
+	}
+	h.untilAt("t", 0, 20)
+	b.fill("t", 0, 20, 1)
+	h.until("a row or a gap", func() bool { return len(h.rows)+len(h.gaps) > 0 })
+	if len(h.gaps) > 0 {
+		t.Fatalf("gap %+v", h.gaps[0])
+	}
+	h.wantCursors(fmt.Sprintf(`[10 {"twg":1,"epochs":null} 20 {"twg":1,"epochs":[[%d,20]]}]`, b.epoch("t")))
 }
 
 func TestDamageOnTheWayIsFetchedAgain(t *testing.T) {

@@ -27,6 +27,8 @@ type part struct {
 	aborted []kmsg.FetchResponseTopicPartitionAbortedTransaction
 	gap     *sdk.Gap
 	halt    error
+	// forgetsEpochs: the stored cursor no longer describes what is below next.
+	forgetsEpochs bool
 }
 
 // fetchFrom fetches from one broker what it leads, as long as ctx lives. One

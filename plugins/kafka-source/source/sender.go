@@ -100,6 +100,9 @@ func (s *sender) part(ctx context.Context, p *part) error {
 		}
 		return err
 	}
+	if p.forgetsEpochs {
+		p.run.noteEpochs(nil, p.run.sent)
+	}
 	s.aborted.Reset()
 	for _, a := range p.aborted {
 		s.aborted.Add(a.ProducerID, a.FirstOffset)
@@ -144,8 +147,11 @@ func (s *sender) note(r *run, b *recordbatch.Batch) {
 		return
 	}
 	at := max(b.First, r.sent)
-	r.sentEpochs = r.sentEpochs.with(b.LeaderEpoch, at)
-	r.cursor = &sdk.Cursor{Stream: r.stream, Position: at, Token: r.sentEpochs.token()}
+	r.noteEpochs(r.sentEpochs.with(b.LeaderEpoch, at), at)
+}
+
+func (r *run) noteEpochs(epochs history, at int64) {
+	r.sentEpochs, r.cursor = epochs, &sdk.Cursor{Stream: r.stream, Position: at, Token: epochs.token()}
 }
 
 func (s *sender) payload(ctx context.Context, r *run, b *recordbatch.Batch) error {
