@@ -5,6 +5,7 @@ package rebalance
 import (
 	"slices"
 	"sync"
+	"syscall"
 	"testing"
 
 	"github.com/twg-io/twg/test/rig"
@@ -23,6 +24,7 @@ func TestMembers(t *testing.T) {
 	for name, run := range map[string]func(*group){
 		"outage":           rebalancesDuringAnOutage,
 		"deleted":          topicIsDeleted,
+		"recreated":        latestSkipsNothingOfANewTopic,
 		"standby":          func(g *group) { standbyCatchesUp(g, "") },
 		"standby-consumer": func(g *group) { standbyCatchesUp(g, `group_protocol = "consumer"`) },
 	} {
@@ -61,6 +63,22 @@ func topicIsDeleted(g *group) {
 	fill(g.t, []string{g.broker}, g.topic)
 	m.Eventually("the new topic's commits", g.caughtUp)
 	g.wantRows(2 * partitions * each)
+}
+
+// Under this protocol the group revokes the partitions before the source finds the topic gone.
+func latestSkipsNothingOfANewTopic(g *group) {
+	m := g.join("start = \"latest\"\ngroup_protocol = \"consumer\"")
+	m.untilStreams(partitions)
+	m.Eventually("the commits", g.caughtUp)
+	_, err := g.adm.DeleteTopic(g.t.Context(), g.topic)
+	g.must(err)
+	m.untilStreams(0)
+
+	m.Cmd.Process.Signal(syscall.SIGSTOP) // or it might start before there is anything to skip
+	fill(g.t, []string{g.broker}, g.topic)
+	m.Cmd.Process.Signal(syscall.SIGCONT)
+	m.Eventually("the new topic's commits", g.caughtUp)
+	g.wantRows(partitions * each)
 }
 
 func standbyCatchesUp(g *group, protocol string) {

@@ -119,6 +119,7 @@ func (r *reader) survey(missing map[string]error) {
 	defer r.tellTopics(missing) // with the partitions that are taken here
 	now := r.cluster.current()
 	r.noteFirstParts(now, missing)
+	r.noteFirstIDs(now, missing)
 	if !r.set.storeManaged() {
 		return
 	}

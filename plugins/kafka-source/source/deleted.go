@@ -19,10 +19,9 @@ const deletedAfter = 10 * time.Second
 func (r *reader) forgetDeleted(missing map[string]error) {
 	r.noteUnknown(missing)
 	now := r.cluster.current()
-	for topic, id := range r.table.topicIDs() {
+	for topic := range r.table.topicIDs() {
 		if _, there := now[topic]; !there && r.isGone(topic, missing[topic]) {
 			r.log.Info("the topic is gone", "topic", topic)
-			r.noteFormerID(topic, id)
 			r.announceAnew(topic, noSuchTopic)
 		}
 	}
@@ -46,19 +45,4 @@ func (r *reader) isGone(topic string, why error) bool {
 	since, unknown := r.unknownSince[topic]
 	inFlight := func(x *run) bool { return x.stream.Topic == topic && x.durable < x.next }
 	return unknown && time.Since(since) >= deletedAfter && !r.table.anyRun(inFlight)
-}
-
-func (r *reader) noteFormerID(topic string, id [16]byte) {
-	r.announcing.Lock()
-	defer r.announcing.Unlock()
-	if _, ok := r.formerIDs[topic]; !ok {
-		r.formerIDs[topic] = id
-	}
-}
-
-// wasRecreated reports whether a topic went away while this source was open, and
-// is not known to have come back as itself. The caller holds announcing.
-func (r *reader) wasRecreated(topic string) bool {
-	former, left := r.formerIDs[topic]
-	return left && (former == [16]byte{} || former != r.cluster.current()[topic].id)
 }

@@ -39,8 +39,8 @@ type reader struct {
 	// announcing is held while the host is told about streams, so that it
 	// hears of a stream before it hears of its end.
 	announcing sync.Mutex
-	// formerIDs holds the id that a topic had when it first went away. Guarded by announcing.
-	formerIDs map[string][16]byte
+	// firstIDs holds the id that each topic had when it was first seen. Guarded by announcing.
+	firstIDs map[string][16]byte
 	// hasAnnounced: the host has been given a stream. Guarded by announcing.
 	hasAnnounced bool
 	// told is what the host was last told about the topics: what the last survey
@@ -82,7 +82,7 @@ func open(set *Settings, log *slog.Logger, ev sdk.Events, listener waitListener)
 		lagWanted:      make(chan struct{}, 1),
 		othersWanted:   make(chan struct{}, 1),
 		others:         newElsewhere(),
-		formerIDs:      make(map[string][16]byte),
+		firstIDs:       make(map[string][16]byte),
 		cancel:         cancel,
 	}
 	connected, hangUp := context.WithCancel(context.Background())

@@ -40,13 +40,13 @@ func (s *Settings) checkStart() (d sdk.Diagnostics) {
 // began: none if it came later. Without a group that is known only since this
 // source was opened. The caller holds announcing.
 func (r *reader) partsAtFirst(id sdk.Stream, held committedOffsets, count int) int {
-	_, thereAtOpen := r.firstParts[id.Topic]
+	atOpen, known := r.firstParts[id.Topic]
 	switch {
-	case r.wasRecreated(id.Topic):
+	case r.wasRecreated(id.Topic), known && atOpen == 0:
 		return 0
 	case r.set.storeManaged():
-		return r.firstParts[id.Topic]
-	case r.set.TopicPattern != "" && (!thereAtOpen || held.onlyOfOthers(id.Topic)):
+		return atOpen
+	case r.set.TopicPattern != "" && (!known || held.onlyOfOthers(id.Topic)):
 		return 0
 	}
 	return held.firstParts(id, count)

@@ -124,7 +124,6 @@ func (r *reader) replaceTopics() {
 		}
 		if id != [16]byte{} { // else an upgrade of the brokers has given it an id
 			r.log.Warn("the topic was deleted and created again: it is another stream now", "topic", topic)
-			r.noteFormerID(topic, id)
 		}
 		r.announceAnew(topic, info.id)
 	}
