@@ -52,6 +52,12 @@ func TestUncleanElection(t *testing.T) {
 	}
 	incarnation := readers[0].h.pipe.Status().Streams[0].Stream.Incarnation
 
+	afterReset := &reader{group: "reset", s: directory(filepath.Join(t.TempDir(), "reset"))}
+	afterReset.h = run(t, p.as(afterReset.group), afterReset.s, nil)
+	afterReset.h.untilCommitted(150)
+	afterReset.h.stop()
+	resetTo(t, afterReset.s, readers[0].h.pipe.Status().Streams[0].Stream, 150)
+
 	c.Node(2).Kill() // the leader
 	if err := c.Node(1).Start(t.Context()); err != nil {
 		t.Fatal(err)
@@ -74,6 +80,9 @@ func TestUncleanElection(t *testing.T) {
 			t.Errorf("%s: committed with %s", r.group, meta)
 		}
 		r.h.stop()
+	}
+	if err := run(t, p.as(afterReset.group), afterReset.s, nil).ended(); err == nil || !strings.Contains(err.Error(), "from position 100 on") {
+		t.Errorf("after a reset that passed over nothing: %v", err)
 	}
 }
 

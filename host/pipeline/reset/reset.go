@@ -66,7 +66,7 @@ func Apply(ctx context.Context, store sdk.OffsetStore, owner string, lanes []str
 		}
 		// No host delivers the old stream live any more: all of it is recovery's.
 		floors = append(floors, sdk.CoverageRecord{Stream: s.Old, Epoch: epochs[s.Old], LiveFloor: max(heldEnd(sets[s.Old]), sets[s.Old].FirstHole())})
-		beginnings = append(beginnings, sdk.CoverageRecord{Stream: s.New, Epoch: epochs[s.New], Void: []coverage.Void{offsetstore.BeginsAnew(s.From)}})
+		beginnings = append(beginnings, sdk.CoverageRecord{Stream: s.New, Epoch: epochs[s.New], Void: []coverage.Void{beginning(s.From, sets[s.Old])}})
 	}
 	for _, lane := range lanes {
 		if err := store.Record(ctx, lane, floors); err != nil {
@@ -74,6 +74,14 @@ func Apply(ctx context.Context, store sdk.OffsetStore, owner string, lanes []str
 		}
 	}
 	return store.Record(ctx, sdk.LaneRaw, beginnings)
+}
+
+// beginning lets a stream that goes on exactly where the old one ends keep its cursor.
+func beginning(from int64, old *coverage.Set) coverage.Void {
+	if from == heldEnd(old) {
+		return offsetstore.Begins(from)
+	}
+	return offsetstore.BeginsAnew(from)
 }
 
 // Earlier lists all incarnations that the steps leave behind.
