@@ -7,11 +7,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/twmb/franz-go/pkg/kadm"
-
 	"github.com/twg-io/twg/host/pipeline/reset"
 	"github.com/twg-io/twg/sdk"
-	"github.com/twg-io/twg/test/services/kafka"
 )
 
 // Without topic ids, only the leader epochs tell that a topic was created anew.
@@ -64,13 +61,28 @@ func TestResetPassesAChangeOfLeader(t *testing.T) {
 	want(t, s, stream.Incarnation+"~1", 150, words("new", 30)...)
 }
 
-func twoBrokers(t *testing.T, oldProtocol string) *kafka.Cluster {
-	c, err := kafka.Start(t.Context(), kafka.Config{Brokers: 2, OldProtocol: oldProtocol})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { c.Close() })
-	return c
+// A replica that is made after compaction has never heard of the epoch that was read last.
+func TestCompactedEpochIsNoCut(t *testing.T) {
+	t.Parallel()
+	p, s := replicated(t, twoBrokers(t, ""), "orders", 1).as("g"), directory(filepath.Join(t.TempDir(), "lake"))
+	p.compact()
+	p.put("kept")
+	p.moveTo(2)
+	p.put("replaced")
+	h := run(t, p, s, nil)
+	h.untilCommitted(2)
+	h.stop()
+	p.moveTo(1)
+	var end int64
+	poll(t, "compaction", func() bool {
+		end = p.put("replaced") // the newest segment is spared
+		return p.firstFrom(1) > 1
+	})
+	p.moveTo(2)
+
+	h = run(t, p, s, nil)
+	h.untilCommitted(end)
+	h.stop()
 }
 
 // readOld has a hundred records written and stored.
@@ -80,36 +92,6 @@ func (p *topic) readOld(s store) sdk.Stream {
 	defer h.stop()
 	h.untilCommitted(100)
 	return h.pipe.Status().Streams[0].Stream
-}
-
-// moveTo raises the leader epoch.
-func (p *topic) moveTo(broker int32) {
-	var move kadm.AlterPartitionAssignmentsReq
-	move.Assign(p.name, 0, []int32{broker})
-	if _, err := p.admin.AlterPartitionAssignments(p.t.Context(), move); err != nil {
-		p.t.Fatal(err)
-	}
-	p.untilLeader(broker)
-}
-
-func (p *topic) createAnew() {
-	if _, err := p.admin.DeleteTopic(p.t.Context(), p.name); err != nil {
-		p.t.Fatal(err)
-	}
-	poll(p.t, "the new topic", func() bool {
-		_, err := p.admin.CreateTopic(p.t.Context(), 1, 1, nil, p.name)
-		return err == nil
-	})
-	p.connect(p.brokers)
-}
-
-func (p *topic) expire(below int64) {
-	var offsets kadm.Offsets
-	offsets.AddOffset(p.name, 0, below, -1)
-	deleted, err := p.admin.DeleteRecords(p.t.Context(), offsets)
-	if err != nil || deleted.Error() != nil {
-		p.t.Fatal(err, deleted.Error())
-	}
 }
 
 func resetTo(t *testing.T, s store, stream sdk.Stream, position int64) {

@@ -9,30 +9,42 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// Without topic ids, a topic that is created anew begins again at leader epoch 0. Within one
-// log, epochs only rise, and only a later leader than theirs takes records back.
+// A log's leader epochs only rise. They fall if the topic is created anew or the brokers are
+// restored from a snapshot, and then say nothing about where the two logs part.
 
-// staleLeaderFor is how long a deposed leader may go on answering.
+// staleLeaderFor is how long a deposed leader is expected to go on answering.
 const staleLeaderFor = 10 * time.Second
 
-// lacksLaterLeader reports whether nothing but another log, or a deposed leader, can explain
-// that x's leader does not continue what was read.
-func (x *run) lacksLaterLeader() bool {
+// mayBeRecreated reports whether the cut that x's leader reports may be the end of a new topic.
+// A broker that lost its last writes looks the same; reading it whole only repeats records.
+func (x *run) mayBeRecreated() bool {
 	return x.topicID == [16]byte{} && x.askedEpoch >= 0 && x.askedEpoch <= x.epochs.last()
 }
 
-// withinBounds deals with a position that the leader calls out of range although its log
-// reaches there. It says so if it does not know the epoch that was read last.
-func (r *reader) withinBounds(x *run) (part, bool) {
+// withinBounds deals with a position that the leader calls out of range although its log, which
+// begins at from, reaches there. It says so if it does not know the epoch that was read last.
+func (r *reader) withinBounds(x *run, from int64) (part, bool) {
 	now := r.table.now()
-	if x.refusedSince = cmp.Or(x.refusedSince, now); x.lacksLaterLeader() && now.Sub(x.refusedSince) >= staleLeaderFor {
-		return r.anotherLog(x)
+	x.refusedSince = cmp.Or(x.refusedSince, now)
+	switch {
+	case x.askedEpoch < 0 || x.askedEpoch >= x.epochs.last() || now.Sub(x.refusedSince) < r.patienceForLeader(x):
+		r.fetchAgain(x, kerr.OffsetOutOfRange)
+		return part{}, false
+	case x.next == from: // all of the log is still to be read
+		return r.forgetEpochs(x, x.next), true
 	}
-	r.fetchAgain(x, kerr.OffsetOutOfRange)
-	return part{}, false
+	return r.anotherLog(x)
+}
+
+// patienceForLeader is long where a topic id rules out a new topic, the likeliest cause.
+func (r *reader) patienceForLeader(x *run) time.Duration {
+	if x.topicID == [16]byte{} {
+		return staleLeaderFor
+	}
+	return max(staleLeaderFor, r.set.RetryTimeout)
 }
 
 // anotherLog reports a gap that makes all of the log new.
 func (r *reader) anotherLog(x *run) (part, bool) {
-	return r.gapAt(x, 0, sdk.GapOutOfRange, "its leader epochs show another log, such as that of a topic that was created anew")
+	return r.gapAt(x, 0, sdk.GapOutOfRange, "its leader epochs do not continue those that were read, as when a topic is created anew or a broker has lost data")
 }

@@ -23,6 +23,12 @@ type epochEnd struct {
 // from, and finds out from where on. first is its answer to x's last epoch.
 func (r *reader) diverged(ctx context.Context, x *run, first epochEnd) (part, bool) {
 	at, err := cutAt(x.epochs, x.next, first, func(epoch int32) (epochEnd, error) { return r.endOfEpoch(ctx, x, epoch) })
+	if err == nil && at < x.next && first.end >= x.next {
+		var compacted bool
+		if compacted, err = r.compactedFrom(ctx, x, at); compacted {
+			return r.forgetEpochs(x, x.next), true
+		}
+	}
 	if err != nil || at >= x.next {
 		r.warn("the broker's log differs from what was read, finding out from where on", x.stream.String(), "stream", x.stream.String(), "position", x.next, "error", err)
 		r.table.retryLater(x, fetchBackoff)

@@ -37,13 +37,11 @@ func (r *reader) readEmpty(ctx context.Context, x *run, p *kmsg.FetchResponseTop
 // passTail forgets the epochs that were read if a later leader may have written what it
 // passes. The broker would otherwise find that the last of them ends early, as after a cut.
 func (r *reader) passTail(x *run, end int64) part {
-	epochs := x.epochs
-	forgets := epochs.last() >= 0 && epochs.last() < x.askedEpoch
-	if forgets {
-		epochs = nil
+	if last := x.epochs.last(); last >= 0 && last < x.askedEpoch {
+		return r.forgetEpochs(x, end)
 	}
-	r.advance(x, end, epochs)
-	return part{run: x, next: end, forgetsEpochs: forgets}
+	r.advance(x, end, x.epochs)
+	return part{run: x, next: end}
 }
 
 // noteTransaction says so if all that is left lies behind an open transaction.

@@ -23,7 +23,7 @@ func (r *reader) outOfRange(ctx context.Context, x *run) (part, bool) {
 	case x.next > end:
 		return r.gapAt(x, end, sdk.GapOutOfRange, "the log ends before it")
 	}
-	return r.withinBounds(x)
+	return r.withinBounds(x, first[key].position)
 }
 
 // gapAt ends fetching for the run; the sender reports the gap behind what was

@@ -78,7 +78,7 @@ func (r *reader) readPartition(ctx context.Context, x *run, p *kmsg.FetchRespons
 		r.fetchAgain(x, err)
 	case x.fromFollower() && (outside || cut.end >= 0):
 		r.backToLeader(x)
-	case cut.end >= 0 && x.lacksLaterLeader():
+	case cut.end >= 0 && x.mayBeRecreated():
 		return r.anotherLog(x)
 	case cut.end >= 0:
 		return r.diverged(ctx, x, cut)
