@@ -207,7 +207,7 @@ func Begins(position int64) coverage.Void {
 }
 
 // BeginsAnew is Begins for a successor that does not continue the stream before it: one
-// that was reset to another position, or whose log is another one.
+// that was reset to the beginning or past what was read, or whose log is another one.
 func BeginsAnew(position int64) coverage.Void {
 	v := Begins(position)
 	if position > 0 {

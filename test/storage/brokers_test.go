@@ -12,7 +12,11 @@ import (
 )
 
 func twoBrokers(t *testing.T, oldProtocol string) *kafka.Cluster {
-	c, err := kafka.Start(t.Context(), kafka.Config{Brokers: 2, OldProtocol: oldProtocol})
+	return startBrokers(t, kafka.Config{Brokers: 2, OldProtocol: oldProtocol})
+}
+
+func startBrokers(t *testing.T, cfg kafka.Config) *kafka.Cluster {
+	c, err := kafka.Start(t.Context(), cfg)
 	if err != nil {
 		t.Fatal(err)
 	}

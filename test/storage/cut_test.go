@@ -20,13 +20,9 @@ import (
 // halt, and as configured they read on from the cut as another stream.
 func TestUncleanElection(t *testing.T) {
 	t.Parallel()
-	c, err := kafka.Start(t.Context(), kafka.Config{Brokers: 3, Settings: map[string]string{
+	c := startBrokers(t, kafka.Config{Brokers: 3, Settings: map[string]string{
 		"offsets.topic.replication.factor": "3", "offsets.topic.num.partitions": "1",
 	}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
 	p := replicated(t, c, "orders", 3, 2)
 	p.produce("old", 100)
 	p.untilReplicated(t, 2, 3)
@@ -52,11 +48,7 @@ func TestUncleanElection(t *testing.T) {
 	}
 	incarnation := readers[0].h.pipe.Status().Streams[0].Stream.Incarnation
 
-	afterReset := &reader{group: "reset", s: directory(filepath.Join(t.TempDir(), "reset"))}
-	afterReset.h = run(t, p.as(afterReset.group), afterReset.s, nil)
-	afterReset.h.untilCommitted(150)
-	afterReset.h.stop()
-	resetTo(t, afterReset.s, readers[0].h.pipe.Status().Streams[0].Stream, 150)
+	rewound := rewind(p)
 
 	c.Node(2).Kill() // the leader
 	if err := c.Node(1).Start(t.Context()); err != nil {
@@ -66,9 +58,7 @@ func TestUncleanElection(t *testing.T) {
 	p.connect(c.Addrs())
 	p.produce("new", 30)
 
-	if err := halts.h.ended(); err == nil || !strings.Contains(err.Error(), "from position 100 on") {
-		t.Errorf("by default: %v", err)
-	}
+	halts.h.wantHaltAtTheCut()
 	old := append(words("old", 100), words("lost", 50)...)
 	want(t, halts.s, incarnation, 0, old...)
 	goOnTwice(t, p, readers)
@@ -81,9 +71,33 @@ func TestUncleanElection(t *testing.T) {
 		}
 		r.h.stop()
 	}
-	if err := run(t, p.as(afterReset.group), afterReset.s, nil).ended(); err == nil || !strings.Contains(err.Error(), "from position 100 on") {
-		t.Errorf("after a reset that passed over nothing: %v", err)
+	for group, s := range rewound {
+		run(t, p.as(group), s, nil).wantHaltAtTheCut()
 	}
+}
+
+func (h *host) wantHaltAtTheCut() {
+	h.t.Helper()
+	if err := h.ended(); err == nil || !strings.Contains(err.Error(), "from position 100 on") {
+		h.t.Errorf("group %s: %v", h.topic.group, err)
+	}
+}
+
+// rewind returns the stores of two groups that were reset to 140. One has stored rows since, but none of another leader.
+func rewind(p *topic) map[string]store {
+	stores := map[string]store{}
+	for _, group := range []string{"rewound", "reread"} {
+		stores[group] = directory(filepath.Join(p.t.TempDir(), "lake"))
+		h := run(p.t, p.as(group), stores[group], nil)
+		h.untilCommitted(150)
+		stream := h.pipe.Status().Streams[0].Stream
+		h.stop()
+		resetTo(p.t, stores[group], stream, 140)
+	}
+	h := run(p.t, p.as("reread"), stores["reread"], nil)
+	h.until("the repeated rows", func() bool { return h.pipe.Status().Records == 10 })
+	h.stop()
+	return stores
 }
 
 // reader is one pipeline that reads the topic.

@@ -22,6 +22,8 @@ type Step struct {
 	// Repeated counts the positions that the sink holds and will get again,
 	// PassedOver those that the source has and the sink will never get.
 	Repeated, PassedOver int64
+
+	continues bool
 }
 
 // Plan says what a reset would do. start picks each stream's new beginning.
@@ -37,7 +39,7 @@ func Plan(ctx context.Context, store sdk.OffsetStore, offers []Offer, start func
 	steps := make([]Step, len(offers))
 	for i, o := range offers {
 		from, set := start(o), sets[old[i]]
-		steps[i] = Step{Old: old[i], New: offsetstore.Successor(old[i]), From: from,
+		steps[i] = Step{Old: old[i], New: offsetstore.Successor(old[i]), From: from, continues: continues(o, from, set),
 			Repeated:   count(set.HeldWithin(coverage.Interval{From: from, Next: o.Latest})),
 			PassedOver: count(set.Holes(coverage.Interval{From: o.Earliest, Next: from}))}
 	}
@@ -66,7 +68,7 @@ func Apply(ctx context.Context, store sdk.OffsetStore, owner string, lanes []str
 		}
 		// No host delivers the old stream live any more: all of it is recovery's.
 		floors = append(floors, sdk.CoverageRecord{Stream: s.Old, Epoch: epochs[s.Old], LiveFloor: max(heldEnd(sets[s.Old]), sets[s.Old].FirstHole())})
-		beginnings = append(beginnings, sdk.CoverageRecord{Stream: s.New, Epoch: epochs[s.New], Void: []coverage.Void{beginning(s.From, sets[s.Old])}})
+		beginnings = append(beginnings, sdk.CoverageRecord{Stream: s.New, Epoch: epochs[s.New], Void: []coverage.Void{s.beginning()}})
 	}
 	for _, lane := range lanes {
 		if err := store.Record(ctx, lane, floors); err != nil {
@@ -76,12 +78,16 @@ func Apply(ctx context.Context, store sdk.OffsetStore, owner string, lanes []str
 	return store.Record(ctx, sdk.LaneRaw, beginnings)
 }
 
-// beginning lets a stream that goes on exactly where the old one ends keep its cursor.
-func beginning(from int64, old *coverage.Set) coverage.Void {
-	if from == heldEnd(old) {
-		return offsetstore.Begins(from)
+// continues reports whether the old stream's cursor describes what the source has below from.
+func continues(o Offer, from int64, old *coverage.Set) bool {
+	return o.Earliest < from && from <= heldEnd(old)
+}
+
+func (s Step) beginning() coverage.Void {
+	if s.continues {
+		return offsetstore.Begins(s.From)
 	}
-	return offsetstore.BeginsAnew(from)
+	return offsetstore.BeginsAnew(s.From)
 }
 
 // Earlier lists all incarnations that the steps leave behind.

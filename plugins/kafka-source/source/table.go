@@ -3,6 +3,7 @@ package source
 import (
 	"context"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -117,6 +118,9 @@ func (t *table) start(starts []sdk.Start, histories []history) error {
 			next: st.Position, sent: st.Position, durable: st.Position, committed: sdk.NoPosition,
 		}
 		s.run.epochs, s.run.sentEpochs = histories[i], histories[i]
+		if len(histories[i]) > 0 && strings.Contains(s.name.Incarnation, cutMark) { // it may be stored only under the name before
+			s.run.noteEpochs(histories[i], st.Position)
+		}
 		t.runs[st.Run] = s.run
 	}
 	t.notify()
