@@ -46,8 +46,8 @@ func (a *arena) openBroker(ctx context.Context) (err error) {
 	if a.client, err = kgo.NewClient(kgo.SeedBrokers(a.cluster.Addrs()...)); err != nil {
 		return err
 	}
-	if _, err := kadm.NewClient(a.client).CreateTopic(ctx, partitions, 1, nil, peerTopic); err != nil {
-		return fmt.Errorf("create topic: %w", err)
+	if err := kafka.CreateTopic(ctx, a.client, partitions, 1, nil, peerTopic); err != nil {
+		return err
 	}
 	return fill(ctx, a.cluster.Addrs()[0], peerTopic, "none", a.records)
 }

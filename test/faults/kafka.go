@@ -3,10 +3,8 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"path/filepath"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/twg-io/twg/test/faults/tap"
@@ -33,7 +31,7 @@ func startKafka(ctx context.Context, dir string, t *tap.Tap) (*realBroker, error
 	t.To(c.Node(0).Addr())
 	if err := b.createTopic(ctx); err != nil {
 		b.close()
-		return nil, fmt.Errorf("create topic %s: %w", topicName, err)
+		return nil, err
 	}
 	return b, nil
 }
@@ -44,8 +42,7 @@ func (b *realBroker) createTopic(ctx context.Context) error {
 		return err
 	}
 	defer client.Close()
-	_, err = kadm.NewClient(client).CreateTopic(ctx, partitions, 1, nil, topicName)
-	return err
+	return kafka.CreateTopic(ctx, client, partitions, 1, nil, topicName)
 }
 
 func (b *realBroker) addr() string { return b.tap.Addr() }

@@ -59,8 +59,7 @@ func newWorld(t *testing.T) *world {
 	must(t, err)
 	t.Cleanup(client.Close)
 	w.admin = kadm.NewClient(client)
-	_, err = w.admin.CreateTopic(t.Context(), partitions, 1, nil, topic)
-	must(t, err)
+	must(t, kafka.CreateTopic(t.Context(), client, partitions, 1, nil, topic))
 	return w
 }
 

@@ -139,8 +139,7 @@ func fill(t *testing.T, brokers []string, topic string) *kadm.Client {
 		t.Fatal(err)
 	}
 	t.Cleanup(client.Close)
-	adm := kadm.NewClient(client)
-	if _, err := adm.CreateTopic(t.Context(), partitions, 1, nil, topic); err != nil {
+	if err := kafka.CreateTopic(t.Context(), client, partitions, 1, nil, topic); err != nil {
 		t.Fatal(err)
 	}
 	var rs []*kgo.Record
@@ -150,7 +149,7 @@ func fill(t *testing.T, brokers []string, topic string) *kadm.Client {
 	if err := client.ProduceSync(t.Context(), rs...).FirstErr(); err != nil {
 		t.Fatal(err)
 	}
-	return adm
+	return kadm.NewClient(client)
 }
 
 func newPipeline(t *testing.T, name string, brokers []string, topic, protocol string, sink *slowSink) *pipeline.Pipeline {

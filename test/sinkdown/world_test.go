@@ -60,9 +60,9 @@ func newWorld(t *testing.T, budget string) *world {
 	w.http = &http.Client{Transport: &http.Transport{DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
 		return new(net.Dialer).DialContext(ctx, "unix", w.socket)
 	}}}
-	w.admin = kadm.NewClient(w.client())
-	_, err := w.admin.CreateTopic(t.Context(), partitions, 1, nil, topic)
-	must(t, err)
+	client := w.client()
+	w.admin = kadm.NewClient(client)
+	must(t, kafka.CreateTopic(t.Context(), client, partitions, 1, nil, topic))
 	must(t, os.WriteFile(w.file, fmt.Appendf(nil, `admin { listen = "unix:%s" }
 
 pipeline "orders" {

@@ -45,8 +45,7 @@ func (p *topic) createAnew() {
 		p.t.Fatal(err)
 	}
 	poll(p.t, "the new topic", func() bool {
-		_, err := p.admin.CreateTopic(p.t.Context(), 1, 1, nil, p.name)
-		return err == nil
+		return kafka.CreateTopic(p.t.Context(), p.client, 1, 1, nil, p.name) == nil
 	})
 	p.connect(p.brokers)
 }

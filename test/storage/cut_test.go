@@ -154,6 +154,9 @@ func replicated(t *testing.T, c *kafka.Cluster, name string, replicas ...int32) 
 	if code := resp.Topics[0].ErrorCode; code != 0 {
 		t.Fatalf("create topic: error %d, %v", code, resp.Topics[0].ErrorMessage)
 	}
+	if err := kafka.AwaitTopic(t.Context(), p.client, name, resp.Topics[0].TopicID); err != nil {
+		t.Fatal(err)
+	}
 	return p
 }
 

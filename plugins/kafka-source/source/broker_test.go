@@ -16,6 +16,7 @@ import (
 
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/frame"
+	"github.com/twg-io/twg/test/services/kafka"
 )
 
 // broker is a cluster, in-process (or, with Cluster nil, a real one), with a
@@ -73,7 +74,7 @@ func (b *broker) settings(group string, topics ...string) Settings {
 
 func (b *broker) create(parts int32, topic string, config map[string]*string) {
 	b.t.Helper()
-	if _, err := b.admin.CreateTopic(context.Background(), parts, 1, config, topic); err != nil {
+	if err := kafka.CreateTopic(context.Background(), b.client, parts, 1, config, topic); err != nil {
 		b.t.Fatal(err)
 	}
 }
@@ -207,17 +208,11 @@ func recreate(t *testing.T, b *broker, topic string) {
 	if _, err := b.admin.DeleteTopic(t.Context(), topic); err != nil {
 		t.Fatal(err)
 	}
-	var id [16]byte
 	b.poll("topic again", func() bool {
-		created, err := b.admin.CreateTopic(t.Context(), 1, 1, nil, topic)
+		err := kafka.CreateTopic(t.Context(), b.client, 1, 1, nil, topic)
 		if err != nil && !errors.Is(err, kerr.TopicAlreadyExists) {
 			t.Fatal(err)
 		}
-		id = created.ID
 		return err == nil
-	})
-	b.poll("broker that knows the new topic", func() bool {
-		resp, err := metadataRequest([]string{topic}).RequestWith(t.Context(), b.client)
-		return err == nil && resp.Topics[0].TopicID == id
 	})
 }

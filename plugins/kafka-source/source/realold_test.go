@@ -47,7 +47,7 @@ func TestRealOldCluster(t *testing.T) {
 
 func readsInItsRack(t *testing.T, b *broker) {
 	topic := name(t)
-	if _, err := b.admin.CreateTopic(t.Context(), 2, 2, nil, topic); err != nil {
+	if err := kafka.CreateTopic(t.Context(), b.client, 2, 2, nil, topic); err != nil {
 		t.Fatal(err)
 	}
 	set := b.settings(topic, topic)

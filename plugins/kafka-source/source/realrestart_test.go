@@ -85,7 +85,7 @@ func (b *broker) coordinator(group string) int32 {
 // checks what was delivered.
 func underLoad(t *testing.T, b *broker, protocol, group string, replicas int16, what ...func(*testing.T)) {
 	const topic, parts = "t", 2
-	if _, err := b.admin.CreateTopic(t.Context(), parts, replicas, nil, topic); err != nil {
+	if err := kafka.CreateTopic(t.Context(), b.client, parts, replicas, nil, topic); err != nil {
 		t.Fatal(err)
 	}
 	all := new(delivered)

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
@@ -44,8 +43,7 @@ func must(t *testing.T, err error) {
 
 func createTopic(t *testing.T, cl *kgo.Client, partitions int32, replicas int16, topic string) {
 	t.Helper()
-	_, err := kadm.NewClient(cl).CreateTopic(t.Context(), partitions, replicas, nil, topic)
-	must(t, err)
+	must(t, CreateTopic(t.Context(), cl, partitions, replicas, nil, topic))
 }
 
 func produce(t *testing.T, cl *kgo.Client, topic, value string) {
