@@ -47,6 +47,8 @@ type simRun struct {
 	committed int64
 	halted    bool      // waits for a Start: gapped, or being revoked
 	known     []simLead // under which it was read
+	// opensEmpty: its first span, still to come, has no positions, like one that only carries a cursor.
+	opensEmpty bool
 }
 
 func (src simSource) Open(ctx context.Context, ev sdk.Events) (sdk.Reader, error) {
@@ -295,7 +297,7 @@ func (r *simReader) begin(st sdk.Start) {
 	}
 	p.run = st.Run
 	r.s.step("started", r.h.name, p, st.Position, p.end)
-	x := &simRun{id: st.Run, part: p, next: st.Position, committed: sdk.NoPosition, known: knownBy(st)}
+	x := &simRun{id: st.Run, part: p, next: st.Position, committed: sdk.NoPosition, known: knownBy(st), opensEmpty: st.Position%4 == 1}
 	p.seen = !r.s.unnamed
 	r.runs[st.Run], r.of[p.simLog] = x, x
 }
@@ -411,6 +413,9 @@ func (r *simReader) fetch(who string, credit int64) (b *sdk.Batch, gaps []sdk.Ga
 		case s.pr.kind == cutLogs && !p.deleted && p.wasCut(x): // a fetch notices that, in the group or not
 			x.halted = true
 			gaps = append(gaps, p.divergence(x))
+		case x.opensEmpty:
+			x.opensEmpty = false
+			b.Spans = append(b.Spans, sdk.Span{Stream: p.key, From: x.next, Next: x.next, Run: x.id})
 		case x.next < p.end && x.next >= p.start && (len(b.Spans) == 0 || int64(fb.Size()) < room) && s.roll(who, 3) > 0:
 			b.Spans = append(b.Spans, r.read(who, &fb, x, room))
 			if s.pr.kind == cutLogs {

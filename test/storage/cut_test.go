@@ -3,6 +3,7 @@
 package storage
 
 import (
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -48,7 +49,9 @@ func TestUncleanElection(t *testing.T) {
 	}
 	incarnation := readers[0].h.pipe.Status().Streams[0].Stream.Incarnation
 
-	rewound := rewind(p)
+	halting := rewind(p)
+	idle := beginAtTheEnd(p)
+	maps.Copy(halting, idle.stopped)
 
 	c.Node(2).Kill() // the leader
 	if err := c.Node(1).Start(t.Context()); err != nil {
@@ -59,6 +62,7 @@ func TestUncleanElection(t *testing.T) {
 	p.produce("new", 30)
 
 	halts.h.wantHaltAtTheCut()
+	idle.running.wantHaltAtTheCut()
 	old := append(words("old", 100), words("lost", 50)...)
 	want(t, halts.s, incarnation, 0, old...)
 	goOnTwice(t, p, readers)
@@ -71,9 +75,11 @@ func TestUncleanElection(t *testing.T) {
 		}
 		r.h.stop()
 	}
-	for group, s := range rewound {
+	for group, s := range halting {
 		run(t, p.as(group), s, nil).wantHaltAtTheCut()
 	}
+	run(t, p.as("latest"), idle.stopped["latest"], goOn).untilCommitted(170)
+	want(t, idle.stopped["latest"], incarnation+"~1", 100, append(words("new", 30), words("more", 40)...)...)
 }
 
 func (h *host) wantHaltAtTheCut() {

@@ -4,6 +4,7 @@ package storage
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -44,6 +45,7 @@ type topic struct {
 	t       *testing.T
 	name    string
 	group   string
+	start   string // the source's setting
 	brokers []string
 	client  *kgo.Client
 	admin   *kadm.Client
@@ -131,7 +133,7 @@ func run(t *testing.T, p *topic, s store, change func(*pipeline.Config)) *host {
 	log := slog.New(slog.NewTextHandler(h.log, nil))
 	src := source.New(log)
 	cfg := pipeline.Config{Name: p.name, Owner: "host", Source: src, Logger: log, OnGap: pipeline.GapContinue, MaxAckDelay: 200 * time.Millisecond}
-	cfg.SourceCaps = configure(t, src, settings{"brokers": p.brokers, "topics": []string{p.name}, "group": p.group,
+	cfg.SourceCaps = configure(t, src, settings{"brokers": p.brokers, "topics": []string{p.name}, "group": p.group, "start": cmp.Or(p.start, "earliest"),
 		"session_timeout": "3s", "heartbeat_interval": "300ms", "metadata_max_age": "1s", "fetch_max_wait": "50ms", "startup_timeout": "60s"})
 	cfg.Sink, cfg.SinkCaps = s.plugin(t)
 	if change != nil {

@@ -47,7 +47,4 @@ func (r *reader) firstBatch(ctx context.Context, x *run, from int64) ([]byte, er
 }
 
 // forgetEpochs moves x to next without what it knows of the records below, and has the stored cursor emptied.
-func (r *reader) forgetEpochs(x *run, next int64) part {
-	r.advance(x, next, nil)
-	return part{run: x, next: next, forgetsEpochs: true}
-}
+func (r *reader) forgetEpochs(x *run, next int64) part { return r.replaceEpochs(x, next, nil) }

@@ -22,6 +22,7 @@ const (
 // any, so it was not for lack of room.
 func (r *reader) readEmpty(ctx context.Context, x *run, p *kmsg.FetchResponseTopicPartition, alone bool) (part, bool) {
 	r.noteTransaction(x, p)
+	r.planLookBack(x, p)
 	switch {
 	case p.LastStableOffset <= x.next:
 		r.waits.end(x.subject(waitTail))

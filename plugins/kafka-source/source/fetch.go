@@ -27,8 +27,8 @@ type part struct {
 	aborted []kmsg.FetchResponseTopicPartitionAbortedTransaction
 	gap     *sdk.Gap
 	halt    error
-	// forgetsEpochs: the stored cursor no longer describes what is below next.
-	forgetsEpochs bool
+	// epochs, if set, takes the place of the stored cursor.
+	epochs *history
 }
 
 // fetchFrom fetches from one broker what it leads, as long as ctx lives. One
@@ -143,7 +143,7 @@ func (r *reader) fetchRequest(runs []*run, bytes int64) *kmsg.FetchRequest {
 			p.CurrentLeaderEpoch = l.epoch
 		}
 		x.askedEpoch = p.CurrentLeaderEpoch
-		p.FetchOffset = x.next
+		p.FetchOffset = x.fetchOffset()
 		p.LastFetchedEpoch = x.epochs.last()
 		p.PartitionMaxBytes = int32(min(bytes, int64(r.set.PartitionMaxBytes)))
 		t := &req.Topics[len(req.Topics)-1]

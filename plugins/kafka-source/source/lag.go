@@ -58,7 +58,7 @@ func (r *reader) measureLag(ctx context.Context) []sdk.Lag {
 	lags := make([]sdk.Lag, 0, len(running))
 	for _, s := range running {
 		a := answers[partition{s.Stream.Topic, s.Stream.Partition}]
-		if a.err == nil && a.position >= 0 {
+		if a.err == nil && a.position >= 0 && !r.table.holdsLag(s.Run, a.position) {
 			lags = append(lags, sdk.Lag{Stream: s.Stream, Run: s.Run, End: a.position, AtMS: now})
 		}
 	}

@@ -16,16 +16,8 @@ import (
 func (r *reader) readResponse(ctx context.Context, resp *kmsg.FetchResponse, runs []*run) chunk {
 	var c chunk
 	c.throttled = time.Now().Add(time.Duration(resp.ThrottleMillis) * time.Millisecond)
-	total := 0
-	byTopic := make(map[partition]*kmsg.FetchResponseTopicPartition)
-	for i := range resp.Topics {
-		t := &resp.Topics[i]
-		for j := range t.Partitions {
-			p := &t.Partitions[j]
-			byTopic[responseKey(t, p.Partition)] = p
-			total += len(p.RecordBatches)
-		}
-	}
+	byTopic, total := indexResponse(resp)
+	crowded := false
 	for _, x := range runs {
 		p := byTopic[partition{string(x.topicID[:]), x.stream.Partition}]
 		if p == nil {
@@ -35,17 +27,34 @@ func (r *reader) readResponse(ctx context.Context, resp *kmsg.FetchResponse, run
 			// A broker leaves out what it had no room for, and everything over a quota.
 			if total == 0 && resp.ThrottleMillis == 0 {
 				r.fetchAgain(x, errors.New("the broker's answer leaves it out"))
+			} else {
+				x.back.hadNoRoom()
 			}
 			continue
 		}
-		if got, ok := r.readPartition(ctx, x, p, resp.Version, total); ok {
+		if got, ok := r.readPartition(ctx, x, p, resp.Version, total, crowded); ok {
 			c.parts = append(c.parts, got)
 		}
+		crowded = crowded || len(p.RecordBatches) > 0
 		c.more = c.more || p.LastStableOffset > x.next
 	}
 	c.bytes = int64(total)
 	r.table.served(c.parts)
 	return c
+}
+
+// indexResponse returns the partitions by responseKey, and the bytes of all their batches.
+func indexResponse(resp *kmsg.FetchResponse) (byTopic map[partition]*kmsg.FetchResponseTopicPartition, total int) {
+	byTopic = make(map[partition]*kmsg.FetchResponseTopicPartition)
+	for i := range resp.Topics {
+		t := &resp.Topics[i]
+		for j := range t.Partitions {
+			p := &t.Partitions[j]
+			byTopic[responseKey(t, p.Partition)] = p
+			total += len(p.RecordBatches)
+		}
+	}
+	return byTopic, total
 }
 
 // responseKey names a partition as the response does: by topic id, or by
@@ -59,7 +68,10 @@ func responseKey(t *kmsg.FetchResponseTopic, p int32) partition {
 
 // readPartition takes what a response says of one run; false: nothing that
 // the sender has to know.
-func (r *reader) readPartition(ctx context.Context, x *run, p *kmsg.FetchResponseTopicPartition, version int16, total int) (part, bool) {
+func (r *reader) readPartition(ctx context.Context, x *run, p *kmsg.FetchResponseTopicPartition, version int16, total int, crowded bool) (part, bool) {
+	if x.back.asked {
+		return r.readBack(x, p, crowded)
+	}
 	err := kerr.ErrorForCode(p.ErrorCode)
 	outside := errors.Is(err, kerr.OffsetOutOfRange)
 	cut := epochEnd{p.DivergingEpoch.Epoch, p.DivergingEpoch.EndOffset}
@@ -123,8 +135,15 @@ func (r *reader) readBatches(x *run, p *kmsg.FetchResponseTopicPartition, alone 
 	return part{}, false
 }
 
+// replaceEpochs is advance without records, whose epochs the sender has to be told.
+func (r *reader) replaceEpochs(x *run, next int64, epochs history) part {
+	r.advance(x, next, epochs)
+	return part{run: x, next: next, epochs: &epochs}
+}
+
 // advance moves a run on, which ends whatever it has waited for.
 func (r *reader) advance(x *run, next int64, epochs history) {
+	x.back = lookBack{}
 	r.table.progress(x, next, epochs)
 	r.waits.end(x.subject(waitFetch), x.subject(waitTail), x.subject(waitTransaction))
 }

@@ -100,8 +100,8 @@ func (s *sender) part(ctx context.Context, p *part) error {
 		}
 		return err
 	}
-	if p.forgetsEpochs {
-		p.run.noteEpochs(nil, p.run.sent)
+	if p.epochs != nil {
+		return s.cursor(ctx, p)
 	}
 	s.aborted.Reset()
 	for _, a := range p.aborted {
@@ -119,6 +119,16 @@ func (s *sender) part(ctx context.Context, p *part) error {
 		in = rest
 	}
 	return s.extend(ctx, p.run, p.next)
+}
+
+// cursor sends a part's epochs, with an empty span if need be. That none are known can wait for the next span.
+func (s *sender) cursor(ctx context.Context, p *part) error {
+	p.run.noteEpochs(*p.epochs, p.run.sent)
+	if len(*p.epochs) == 0 {
+		return s.extend(ctx, p.run, p.next)
+	}
+	_, err := s.span(ctx, p.run)
+	return err
 }
 
 // batch adds a record batch's rows to the frame.

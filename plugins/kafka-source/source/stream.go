@@ -70,6 +70,9 @@ type run struct {
 	askedEpoch, checkedEpoch int32
 	// refusedSince, also the holder's, is since when every answer has called next out of range.
 	refusedSince time.Time
+	back         lookBack
+	// lagFrom is when the host may be told that the run has nothing to read.
+	lagFrom time.Time
 	// retryAt keeps the run from being fetched after an error. Otherwise it is when
 	// the run last moved on.
 	retryAt time.Time
@@ -92,6 +95,17 @@ type run struct {
 	sent       int64
 	sentEpochs history
 	cursor     *sdk.Cursor
+}
+
+// beginWith gives a new run what is known of the records below it.
+func (x *run) beginWith(epochs history, now time.Time) {
+	x.epochs, x.sentEpochs = epochs, epochs
+	switch {
+	case len(epochs) == 0 && x.next > 0:
+		x.wantLookBack(now)
+	case len(epochs) > 0 && strings.Contains(x.stream.Incarnation, cutMark): // it may be stored only under the name before
+		x.noteEpochs(epochs, x.next)
+	}
 }
 
 func (x *run) partition() partition { return partition{x.stream.Topic, x.stream.Partition} }

@@ -3,7 +3,6 @@ package source
 import (
 	"context"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -117,10 +116,7 @@ func (t *table) start(starts []sdk.Start, histories []history) error {
 			id: st.Run, stream: s.name, topicID: s.topicID, parts: s.parts,
 			next: st.Position, sent: st.Position, durable: st.Position, committed: sdk.NoPosition,
 		}
-		s.run.epochs, s.run.sentEpochs = histories[i], histories[i]
-		if len(histories[i]) > 0 && strings.Contains(s.name.Incarnation, cutMark) { // it may be stored only under the name before
-			s.run.noteEpochs(histories[i], st.Position)
-		}
+		s.run.beginWith(histories[i], t.now())
 		t.runs[st.Run] = s.run
 	}
 	t.notify()
