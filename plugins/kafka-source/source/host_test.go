@@ -82,6 +82,7 @@ type size struct{ rows, bytes int }
 type hostRun struct {
 	assigned, stream sdk.Stream
 	from, next       int64
+	cursorFrom       int64
 	over             bool
 }
 
@@ -279,6 +280,11 @@ func (h *host) take(b *sdk.Batch) {
 	for _, c := range b.Cursors {
 		if s, ok := spans[c.Stream]; !ok || c.Position < s.From || c.Position > s.Next {
 			h.broken("cursor %v is in no span of %v", c, b.Spans)
+		} else if r := h.runs[s.Run]; r != nil {
+			if c.Position < r.cursorFrom {
+				h.broken("cursor %v is not above the one before", c)
+			}
+			r.cursorFrom = c.Position + 1
 		}
 	}
 	h.cursors = append(h.cursors, b.Cursors...)

@@ -38,7 +38,11 @@ func TestIdleStartMakesACursor(t *testing.T) {
 	if first := h.untilRows(1)[0]; first.position != 10 {
 		t.Errorf("the first row is at %d", first.position)
 	}
-	h.wantCursors(fmt.Sprintf(`[10 {"twg":1,"epochs":[[%d,9],[%d,10]]}]`, written, b.epoch("t")))
+	h.wantCursors(fmt.Sprintf(`[11 {"twg":1,"epochs":[[%d,9],[%d,10]]}]`, written, b.epoch("t")))
+
+	b.moveLeader("t")
+	b.fill("t", 0, 11, 1)
+	h.until("third cursor", func() bool { return len(h.cursors) == 2 })
 }
 
 func TestLookBackWaitsForRoom(t *testing.T) {

@@ -114,6 +114,7 @@ func (s *sender) span(ctx context.Context, r *run) (*sdk.Span, error) {
 
 func (s *sender) takeCursor(r *run) {
 	if r.cursor != nil {
+		r.cursorFrom = r.cursor.Position + 1
 		s.cursors, r.cursor = append(s.cursors, *r.cursor), nil
 	}
 }

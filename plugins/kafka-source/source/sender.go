@@ -160,8 +160,10 @@ func (s *sender) note(r *run, b *recordbatch.Batch) {
 	r.noteEpochs(r.sentEpochs.with(b.LeaderEpoch, at), at)
 }
 
+// noteEpochs makes a cursor, above the last one that was sent. A store keeps one for each
+// position, so a batch that is retried would otherwise bring back older epochs.
 func (r *run) noteEpochs(epochs history, at int64) {
-	r.sentEpochs, r.cursor = epochs, &sdk.Cursor{Stream: r.stream, Position: at, Token: epochs.token()}
+	r.sentEpochs, r.cursor = epochs, &sdk.Cursor{Stream: r.stream, Position: max(at, r.cursorFrom), Token: epochs.token()}
 }
 
 func (s *sender) payload(ctx context.Context, r *run, b *recordbatch.Batch) error {

@@ -95,6 +95,7 @@ type run struct {
 	sent       int64
 	sentEpochs history
 	cursor     *sdk.Cursor
+	cursorFrom int64 // the lowest position for the next one
 }
 
 // beginWith gives a new run what is known of the records below it.
