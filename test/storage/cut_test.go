@@ -24,13 +24,7 @@ func TestUncleanElection(t *testing.T) {
 	c := startBrokers(t, kafka.Config{Brokers: 3, Settings: map[string]string{
 		"offsets.topic.replication.factor": "3", "offsets.topic.num.partitions": "1",
 	}})
-	p := replicated(t, c, "orders", 3, 2)
-	p.produce("old", 100)
-	p.untilReplicated(t, 2, 3)
-	c.Node(1).Kill() // the follower, broker 2
-	p.untilInSync(1)
-	p.produce("lost", 50)
-
+	p := aheadOfItsFollower(t, c)
 	db := newDatabase(t)
 	readers := []*reader{
 		{group: "running-parquet", s: directory(filepath.Join(t.TempDir(), "running")), change: goOn},
@@ -80,6 +74,17 @@ func TestUncleanElection(t *testing.T) {
 	}
 	run(t, p.as("latest"), idle.stopped["latest"], goOn).untilCommitted(170)
 	want(t, idle.stopped["latest"], incarnation+"~1", 100, append(words("new", 30), words("more", 40)...)...)
+}
+
+// aheadOfItsFollower makes a topic of which broker 3 has 150 records, and broker 2, which is down, the first 100.
+func aheadOfItsFollower(t *testing.T, c *kafka.Cluster) *topic {
+	p := replicated(t, c, "orders", 3, 2)
+	p.produce("old", 100)
+	p.untilReplicated(t, 2, 3)
+	c.Node(1).Kill()
+	p.untilInSync(1)
+	p.produce("lost", 50)
+	return p
 }
 
 func (h *host) wantHaltAtTheCut() {
