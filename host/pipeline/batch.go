@@ -39,14 +39,15 @@ func (p *Pipeline) admit(src *source, it *item) bool {
 }
 
 // liveSpans returns the spans of current runs, with their epochs filled in, and
-// gives up on the others. A stopping pipeline accepts none.
+// gives up on the others. A stopping pipeline accepts none. An empty span only carries a
+// cursor, which is of no use without a store.
 func (p *Pipeline) liveSpans(it *item) ([]sdk.Span, error) {
 	var live []sdk.Span
 	now := time.Now()
 	for i := range it.batch.Spans {
 		s := &it.batch.Spans[i]
 		st := p.assigned.ofRun(s.Run)
-		if st == nil || p.stopping() {
+		if st == nil || p.stopping() || s.From == s.Next && p.store == nil {
 			it.left[i] = nil
 			continue
 		}

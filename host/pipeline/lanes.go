@@ -120,7 +120,7 @@ func (sec *secondaries) offer(it *item, outcomes []sdk.Outcome, runs runProgress
 	var rows []sdk.RowRange
 	for k := range outcomes {
 		o := &outcomes[k]
-		if o.Kind != sdk.Durable || !runs.isRunning(o.Run) {
+		if o.Kind != sdk.Durable || o.From == o.Next || !runs.isRunning(o.Run) {
 			continue
 		}
 		i := it.span(o.Stream, o.Run)

@@ -226,6 +226,9 @@ func (w *simLaneWriter) write(bs []*sdk.Batch) (rs []sdk.Receipt, ok bool) {
 		}
 		r := sdk.AllDurable(w.ses.ID, b)
 		for i, sp := range b.Spans {
+			if sp.From == sp.Next {
+				s.wrong("%s gets an empty span of %s", w.x.who(), sp.Stream)
+			}
 			w.span(b, sp, &r.Outcomes[i])
 		}
 		rs = append(rs, r)
