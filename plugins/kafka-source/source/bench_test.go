@@ -97,10 +97,7 @@ func benchRun(b *testing.B, addr, topic, group string, records int) {
 		FetchMaxBytes: 4 << 20, PartitionMaxBytes: 1 << 20, FetchMaxWait: 500 * time.Millisecond, MaxBatchBytes: 256 << 20,
 	}
 	h := &benchHost{done: make(chan struct{}), want: records, started: make(chan sdk.Reader, 1)}
-	r, err := open(&set, testLog(b, "bench"), h, waitListener{sdk.Waiting, sdk.DoneWaiting})
-	if err != nil {
-		b.Fatal(err)
-	}
+	r := open(&set, testLog(b, "bench"), h, waitListener{sdk.Waiting, sdk.DoneWaiting})
 	h.started <- r
 	<-h.done
 	cpu, took := cpuTime()-h.cpu, time.Since(h.from)

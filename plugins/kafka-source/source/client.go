@@ -18,31 +18,33 @@ const dialTimeout = 10 * time.Second
 // for comes whole.
 const maxResponse = 1 << 30
 
-// clientOptions are those of the one client, which keeps the membership (if
-// there is a group), the commits and the connections. It fetches nothing by itself: adjust leaves it
-// no partition to fetch, so it can neither reset a position nor prefetch.
-func (s *Settings) clientOptions(log *slog.Logger, g groupCallbacks) []kgo.Opt {
-	opts := []kgo.Opt{
-		kgo.SeedBrokers(s.Brokers...),
-		kgo.ClientID(s.ClientID),
-		kgo.WithLogger(clientLog{log, new(sparse)}),
-		kgo.DisableClientMetrics(),
-		kgo.MetadataMaxAge(s.MetadataMaxAge),
-		kgo.MetadataMinAge(min(s.MetadataMaxAge, metadataMinAge)),
-		kgo.BrokerMaxReadBytes(maxResponse),
-	}
-	if !s.storeManaged() {
-		opts = append(opts, s.membership(g)...)
-	}
+// access is what any client needs to talk to the brokers. Clients that share it share their tokens.
+func (s *Settings) access() []kgo.Opt {
+	dial := socket.Dialing((&net.Dialer{Timeout: dialTimeout}).DialContext)
 	if s.TLS != nil {
-		opts = append(opts, kgo.Dialer(s.TLS.Dial))
-	} else {
-		opts = append(opts, kgo.Dialer(socket.Dialing((&net.Dialer{Timeout: dialTimeout}).DialContext)))
+		dial = s.TLS.Dial
 	}
+	opts := []kgo.Opt{kgo.ClientID(s.ClientID), kgo.Dialer(dial), kgo.DisableClientMetrics()}
 	if s.SASL != nil {
 		opts = append(opts, kgo.SASL(s.SASL.Login()))
 	}
 	return opts
+}
+
+// clientOptions are those of the client that keeps the membership (if there is a
+// group), the commits and the connections. It fetches nothing by itself: adjust leaves it
+// no partition to fetch, so it can neither reset a position nor prefetch.
+func (s *Settings) clientOptions(log *slog.Logger, g groupCallbacks) []kgo.Opt {
+	opts := []kgo.Opt{
+		kgo.WithLogger(clientLog{log, new(sparse)}),
+		kgo.MetadataMaxAge(s.MetadataMaxAge),
+		kgo.MetadataMinAge(min(s.MetadataMaxAge, metadataMinAge)),
+		kgo.BrokerMaxReadBytes(maxResponse),
+	}
+	if s.storeManaged() {
+		return opts
+	}
+	return append(opts, s.membership(g)...)
 }
 
 // membership makes the client a member of the group.

@@ -79,7 +79,7 @@ func (r *reader) commitOnce(ctx context.Context, marks []sdk.Mark, pending []int
 	if r.set.InstanceID != "" {
 		req.InstanceID = &r.set.InstanceID
 	}
-	if r.set.storeManaged() {
+	if r.set.storeManaged() || !r.connected.Load() { // in the latter case no run is known
 		r.answerMarks(marks, pending, errs)
 		return nil
 	}

@@ -5,14 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"slices"
 	"strconv"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -41,21 +37,32 @@ func (r *reader) contactWithin() time.Duration {
 // firstContact tries to reach a broker for as long as it may. False: there is
 // nothing more to do.
 func (r *reader) firstContact(ctx context.Context) bool {
+	scout, err := r.seeds.newClient(r.set.Brokers)
+	if err == nil {
+		defer scout.Close()
+		err = r.keepReaching(ctx, scout)
+	}
+	if err != nil && ctx.Err() == nil {
+		r.halting.Do(func() { r.events.Fail(err) })
+	}
+	return err == nil
+}
+
+func (r *reader) keepReaching(ctx context.Context, scout *kgo.Client) error {
 	contact, within := subject{kind: "contact"}, r.contactWithin()
 	deadline := time.Now().Add(within)
 	defer r.waits.end(contact)
 	var last error
 	for {
-		err := r.reach(ctx, min(metadataAttempt, max(time.Until(deadline), contactLeast)))
-		if err == nil || ctx.Err() != nil {
-			return err == nil
+		err := r.reach(ctx, scout, min(metadataAttempt, max(time.Until(deadline), contactLeast)))
+		if err == nil || ctx.Err() != nil || errors.Is(err, errClient) {
+			return err
 		}
 		if last == nil || !errors.Is(err, context.DeadlineExceeded) { // a timeout says least
 			last = err
 		}
 		if failed := r.unreachable(last, time.Now().After(deadline)); failed != nil {
-			r.halting.Do(func() { r.events.Fail(failed) })
-			return false
+			return failed
 		}
 		r.waits.note(contact, wait{reason: fmt.Sprintf("%s: %v%s", r.reaching(), last, ruleFor(last).hint()), until: deadline})
 		r.warn("no broker answers, trying again", "", "brokers", strings.Join(r.set.Brokers, ","), "error", last)
@@ -67,14 +74,23 @@ func (r *reader) reaching() string { return "reach brokers " + strings.Join(r.se
 
 // reach succeeds if one of the configured brokers answers, and then one of
 // those that it names.
-func (r *reader) reach(ctx context.Context, within time.Duration) error {
-	resp, err := askAny(ctx, r.client.SeedBrokers(), within)
+func (r *reader) reach(ctx context.Context, scout *kgo.Client, within time.Duration) error {
+	first, err := askAny(ctx, scout.SeedBrokers(), within)
 	if err != nil {
 		return err
 	}
+	if seed := r.set.Brokers[first.index]; r.connected.Load() {
+		r.useSeeds(seed)
+	} else if err := r.connect(ctx, seed); err != nil {
+		return err
+	}
+	return r.reachAdvertised(ctx, first.named, within)
+}
+
+func (r *reader) reachAdvertised(ctx context.Context, named []kmsg.MetadataResponseBroker, within time.Duration) error {
 	var brokers []*kgo.Broker
 	var addresses []string
-	for _, b := range resp.Brokers {
+	for _, b := range named {
 		brokers = append(brokers, r.client.Broker(int(b.NodeID)))
 		addresses = append(addresses, address(b.Host, b.Port))
 	}
@@ -85,52 +101,6 @@ func (r *reader) reach(ctx context.Context, within time.Duration) error {
 }
 
 func address(host string, port int32) string { return net.JoinHostPort(host, strconv.Itoa(int(port))) }
-
-// askAny asks all brokers at once, so that a silent one holds up no other, and
-// returns the first answer.
-func askAny(ctx context.Context, brokers []*kgo.Broker, within time.Duration) (*kmsg.MetadataResponse, error) {
-	ctx, cancel := context.WithTimeout(ctx, within)
-	defer cancel()
-	var answer atomic.Pointer[kmsg.MetadataResponse]
-	var wg sync.WaitGroup
-	errs := make(brokerErrors, len(brokers))
-	for i, b := range brokers {
-		wg.Go(func() {
-			resp, err := metadataRequest([]string{}).RequestWith(ctx, b)
-			if errs[i] = err; err == nil {
-				answer.Store(resp)
-				cancel()
-			}
-		})
-	}
-	wg.Wait()
-	if resp := answer.Load(); resp != nil {
-		return resp, nil
-	}
-	return nil, errs
-}
-
-// brokerErrors has one error of each broker that was asked.
-type brokerErrors []error
-
-func (e brokerErrors) Unwrap() []error { return e }
-
-func (e brokerErrors) Error() string {
-	texts := make([]string, len(e))
-	for i, err := range e {
-		texts[i] = err.Error()
-	}
-	return strings.Join(slices.Compact(texts), "; ")
-}
-
-// allRefuse reports whether every broker has answered, and with a refusal.
-func allRefuse(err error) bool {
-	each, _ := errors.AsType[brokerErrors](err)
-	return len(each) > 0 && !slices.ContainsFunc(each, func(err error) bool {
-		_, answered := errors.AsType[*kerr.Error](err)
-		return !answered || ruleFor(err).patience == forever
-	})
-}
 
 // unreachable is what to fail with, or nil to try again.
 func (r *reader) unreachable(err error, late bool) error {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -23,6 +24,7 @@ type door struct {
 	net.Listener
 	shut       atomic.Bool
 	advertised net.Addr
+	conns      sync.Map
 }
 
 func (d *door) Addr() net.Addr { return cmp.Or(d.advertised, d.Listener.Addr()) }
@@ -30,10 +32,21 @@ func (d *door) Addr() net.Addr { return cmp.Or(d.advertised, d.Listener.Addr()) 
 func (d *door) Accept() (net.Conn, error) {
 	for {
 		conn, err := d.Listener.Accept()
-		if err != nil || !d.shut.Load() {
-			return conn, err
+		if err != nil {
+			return nil, err
+		}
+		if d.conns.Store(conn, nil); !d.shut.Load() {
+			return conn, nil
 		}
 		conn.Close()
+	}
+}
+
+// hangUp shuts the door and ends the connections that came through it.
+func (d *door) hangUp() {
+	d.shut.Store(true)
+	for conn := range d.conns.Range {
+		conn.(net.Conn).Close()
 	}
 }
 

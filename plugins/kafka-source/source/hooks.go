@@ -19,9 +19,11 @@ type clientHooks struct{ r *reader }
 func (h clientHooks) OnBrokerConnect(b kgo.BrokerMetadata, _ time.Duration, _ net.Conn, err error) {
 	s := subject{"connect", partition{num: b.NodeID}}
 	switch {
-	case b.NodeID < 0, errors.Is(err, context.Canceled): // seeds are firstContact's
+	case errors.Is(err, context.Canceled):
 	case err == nil:
 		h.r.waits.end(s)
+	case b.NodeID < 0:
+		h.r.seeds.doubt()
 	default:
 		advice := cmp.Or(ruleFor(err).advice, "check that it runs and that its advertised.listeners can be reached from here")
 		h.r.waits.note(s, wait{

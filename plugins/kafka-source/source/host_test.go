@@ -113,10 +113,7 @@ func (h *host) open(set Settings) *host {
 	if h.extraLog != nil {
 		log = slog.New(slog.NewTextHandler(h.extraLog, nil))
 	}
-	r, err := open(&set, log, h, waitListener{h.beginWait, h.endWait})
-	if err != nil {
-		h.t.Fatal(err)
-	}
+	r := open(&set, log, h, waitListener{h.beginWait, h.endWait})
 	h.mu.Lock()
 	h.reader = r
 	h.notify()

@@ -23,9 +23,7 @@ func serveAsMember(settings string) {
 	if err := json.Unmarshal([]byte(settings), &set); err != nil {
 		panic(err)
 	}
-	if _, err := open(&set, slog.Default(), idleHost{newHost(nil)}, waitListener{sdk.Waiting, sdk.DoneWaiting}); err != nil {
-		panic(err)
-	}
+	open(&set, slog.Default(), idleHost{newHost(nil)}, waitListener{sdk.Waiting, sdk.DoneWaiting})
 	<-time.After(waitFor)
 }
 

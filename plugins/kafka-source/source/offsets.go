@@ -80,6 +80,9 @@ func collectOffsets(shards []kgo.ResponseShard, at map[partition]int64) (map[par
 
 // resolve turns the queries into positions.
 func (r *reader) resolve(ctx context.Context, queries []sdk.Query) ([]sdk.Resolved, error) {
+	if !r.connected.Load() {
+		return nil, sdk.Errorf(sdk.KindRetryable, "list offsets", "no broker has answered yet")
+	}
 	at := make(map[partition]int64, len(queries))
 	for _, q := range queries {
 		timestamp, err := queryTimestamp(q)

@@ -15,14 +15,14 @@ import (
 )
 
 // reader is an open source. Its goroutines, all ended by Close: announce,
-// watchMetadata, reportLag, watchGroup, watchOthers, explainAssignment,
+// watchMetadata, watchSeeds, reportLag, watchGroup, watchOthers, explainAssignment,
 // reviewAssignment, the report of waits, the sender, and one fetchFrom a broker.
 type reader struct {
 	set     *Settings
 	log     *slog.Logger
 	sparse  sparse
 	events  sdk.Events
-	client  *kgo.Client
+	seeds   *seeds
 	cluster *cluster
 	table   *table
 	commits turns
@@ -30,6 +30,9 @@ type reader struct {
 	queued  atomic.Int64        // chunks that wait for the sender
 	large   *semaphore.Weighted // see fetchOnce
 	waits   waits
+	// client is there once connected is set, which is before any stream is offered.
+	client    *kgo.Client
+	connected atomic.Bool
 	// joined: the group has answered this member, if only with no partitions.
 	joined  atomic.Bool
 	standby atomic.Bool // see watchStandby
@@ -71,11 +74,13 @@ type reader struct {
 	halting sync.Once
 }
 
-func open(set *Settings, log *slog.Logger, ev sdk.Events, listener waitListener) (*reader, error) {
+func open(set *Settings, log *slog.Logger, ev sdk.Events, listener waitListener) *reader {
 	ctx, cancel := context.WithCancel(context.Background())
 	r := &reader{
 		set: set, log: log, events: ev,
 		table: newTable(), large: semaphore.NewWeighted(set.prefetch()), commits: newTurns(),
+		seeds:          newSeeds(set),
+		cluster:        &cluster{names: set.Topics, pattern: set.pattern()},
 		chunks:         make(chan chunk),
 		announceWanted: make(chan struct{}, 1),
 		metadataWanted: make(chan struct{}, 1),
@@ -85,38 +90,9 @@ func open(set *Settings, log *slog.Logger, ev sdk.Events, listener waitListener)
 		firstIDs:       make(map[string][16]byte),
 		cancel:         cancel,
 	}
-	connected, hangUp := context.WithCancel(context.Background())
-	r.hangUp = hangUp
-	client, err := kgo.NewClient(append(set.clientOptions(log, r.groupCallbacks(ctx)), kgo.WithHooks(clientHooks{r}), kgo.WithContext(connected))...)
-	if err != nil {
-		cancel()
-		hangUp()
-		return nil, sdk.Errorf(sdk.KindFatal, "make client", "%w", err)
-	}
-	r.client = client
-	r.cluster = &cluster{client: client, names: set.Topics, pattern: set.pattern()}
-	r.begin(ctx, listener)
-	return r, nil
-}
-
-// begin starts the goroutines.
-func (r *reader) begin(ctx context.Context, listener waitListener) {
-	if r.set.storeManaged() {
-		r.assignNamed()
-	} else {
-		r.wg.Go(func() { r.watchGroup(ctx) })
-		r.wg.Go(func() { r.watchOthers(ctx) })
-		r.wg.Go(func() { r.watchStandby(ctx) })
-		r.wg.Go(func() { r.explainAssignment(ctx) })
-		if r.set.InstanceID != "" {
-			r.wg.Go(func() { r.reviewAssignment(ctx) })
-		}
-	}
 	r.wg.Go(func() { r.waits.report(ctx, listener) })
-	r.wg.Go(func() { r.announce(ctx) })
 	r.wg.Go(func() { r.watchMetadata(ctx) })
-	r.wg.Go(func() { r.reportLag(ctx) })
-	r.wg.Go(func() { r.newSender().run(ctx, r.chunks) })
+	return r
 }
 
 func (r *reader) newSender() *sender {
@@ -181,10 +157,6 @@ func (r *reader) Commit(ctx context.Context, marks []sdk.Mark) []error { return 
 // Drop implements sdk.Reader.
 func (r *reader) Drop(ctx context.Context, runs []uint64) error { return r.table.drop(ctx, runs) }
 
-// leaveTimeout bounds leaving the group when ctx leaves less time, or none:
-// the others wait for a member that did not leave until its session ends.
-const leaveTimeout = 2 * time.Second
-
 // Close implements sdk.Reader. Nothing is reported and no commit is sent once
 // it has returned.
 func (r *reader) Close(ctx context.Context) error {
@@ -192,13 +164,9 @@ func (r *reader) Close(ctx context.Context) error {
 		r.cancel()
 		r.halting.Do(func() {}) // what fails from here on is of no interest
 		r.wg.Wait()
-		leave, cancel := context.WithTimeout(context.WithoutCancel(ctx), leaveTimeout)
-		defer cancel()
-		if err := r.client.LeaveGroupContext(leave); err != nil {
-			r.log.Debug("leave group", "group", r.set.Group, "error", err)
+		if r.connected.Load() {
+			r.disconnect(ctx)
 		}
-		r.hangUp() // or Close would wait for a join, and so for a dead member
-		r.client.Close()
 	})
 	return nil
 }

@@ -72,5 +72,5 @@ func (s *Source) Open(_ context.Context, ev sdk.Events) (sdk.Reader, error) {
 	if log == nil {
 		log = slog.Default()
 	}
-	return open(set, log, ev, waitListener{sdk.Waiting, sdk.DoneWaiting})
+	return open(set, log, ev, waitListener{sdk.Waiting, sdk.DoneWaiting}), nil
 }

@@ -17,6 +17,7 @@ func (r *reader) watchMetadata(ctx context.Context) {
 	if !r.firstContact(ctx) {
 		return
 	}
+	r.wg.Go(func() { r.watchSeeds(ctx) })
 	fetching := make(map[int32]bool)
 	missing := make(map[string]string)
 	for {
@@ -80,6 +81,7 @@ func (r *reader) refreshMetadata(ctx context.Context, known map[string]string) {
 			r.retryOrHalt(reading, err)
 			r.answered(err)
 			r.wantMetadata()
+			r.seeds.doubt()
 		}
 		return
 	}
