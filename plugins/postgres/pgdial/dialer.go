@@ -46,6 +46,7 @@ type Dialer struct {
 	cfg     *pgx.ConnConfig // as it was read first, for naming the database
 	opt     Options
 	trouble *trouble.Tracker
+	detour  *detour
 	// sessionPool is set once a pooler was found to be in session mode.
 	sessionPool *atomic.Bool
 	whenFull    func() (giveUp bool) // may be nil
@@ -61,7 +62,7 @@ func New(text string, opt Options) (*Dialer, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Dialer{dsn, cfg, opt, trouble.New("connect", opt.RefusalPatience), new(atomic.Bool), nil}, nil
+	return &Dialer{dsn, cfg, opt, trouble.New("connect", opt.RefusalPatience), new(detour), new(atomic.Bool), nil}, nil
 }
 
 // Target is the database's name, for people.
@@ -151,7 +152,7 @@ func (d *Dialer) login(ctx context.Context) (*pgx.Conn, error) {
 	if cfg.RuntimeParams["application_name"] == "" {
 		cfg.RuntimeParams["application_name"] = "twg"
 	}
-	return pgx.ConnectConfig(ctx, cfg)
+	return d.detour.connect(ctx, cfg)
 }
 
 // Discard ends a connection without waiting for the server.
