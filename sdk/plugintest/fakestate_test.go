@@ -112,6 +112,9 @@ func (w wrongs) bendBatch(tx *ledger.Tx, b sdk.Batch) *sdk.Batch {
 	if w.is("allrows") || w.is("claimsall") && len(b.Rows) > 1 {
 		b.Rows = nil
 	}
+	if w.is("needsrows") && b.Frame.NumRecords() == 0 {
+		b.Cursors = nil
+	}
 	b.Spans = slices.Clone(b.Spans)
 	for i, sp := range b.Spans {
 		if w.is("fencesnot") {

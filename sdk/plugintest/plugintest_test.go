@@ -149,7 +149,7 @@ func TestWrongSinksFail(t *testing.T) {
 		{"noflush", "", "flush"}, {"forgets", "", "flush-overtakes"}, {"repeats", "", "redelivery"}, {"drops", "", "stop"},
 		{"stuck", "", "abort"}, {"", "two-sessions", "one-session"}, {"optimist", "", "failure"},
 		{"samepoch", "", "epochs"}, {"fencesnot", "", "fenced"}, {"recordsany", "", "record"}, {"overclaims", "", "coverage"},
-		{"newest", "", "cursors"}, {"stops", "", "ping"}, {"", "immortal", "orphan"},
+		{"newest", "", "cursors"}, {"needsrows", "", "cursor-alone"}, {"stops", "", "ping"}, {"", "immortal", "orphan"},
 		{"halfspan", "", "granularity"}, {"interruptible", "", "signals"},
 		{"needsepoch", "", "no-epoch"}, {"swallows", "", "replay"}, {"overreads", "", "replay-held"}, {"forgetful", "", "streams"},
 		{"overwrites", "", "lane-coverage"}, {"keeps", "", "lane-lost"}, {"claimsall", "", "own-coverage"}, {"lowers", "", "live-floor"}, {"overplans", "", "plan"}, {"samefence", "", "claim"},

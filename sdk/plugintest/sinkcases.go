@@ -35,6 +35,7 @@ var streamCases = []testCase[*sinkRig]{
 	{"record", "Record adds intervals under the current epoch, durably, all or none; a stale epoch is fenced.", fencing, sinkRecord},
 	{"coverage", "Coverage holds what was answered as durable, never more, and survives kill -9.", offsetStore, sinkCoverage},
 	{"cursors", "A cursor is stored with its rows; the newest at or below the frontier is returned.", offsetStore, sinkCursors},
+	{"cursor-alone", "A span of no positions is answered; its cursor survives kill -9, and the coverage stays as it is.", offsetStore, sinkCursorAlone},
 	{"granularity", "Under granularity record a span may be answered in parts; they do not overlap and make up the span.", nil, sinkGranularity},
 	{"signals", "SIGINT is the host's to act on; SIGTERM ends the session in good order, and the process.", nil, sinkSignals},
 	{"ping", "A session without work lives as long as pings are answered.", nil, sinkPing},

@@ -1,7 +1,6 @@
 package plugintest
 
 import (
-	"bytes"
 	"time"
 
 	"github.com/twg-io/twg/sdk"
@@ -138,32 +137,6 @@ func sinkCoverage(r *sinkRig) {
 	if at := r.covered(streamA).FirstHole(); at < 25 {
 		failf("the first hole is %d once the hole below 10 is filled, want 25 or more", at)
 	}
-}
-
-func sinkCursors(r *sinkRig) {
-	s := r.open()
-	send := func(from, next int64) {
-		b := r.full(streamA, from, next)
-		b.Cursors = []sdk.Cursor{{Stream: streamA, Position: next, Token: []byte{byte(next)}}}
-		s.deliver(b)
-	}
-	want := func(at int64) {
-		ctx, cancel := soon()
-		defer cancel()
-		got, err := r.store().Cursors(ctx, []sdk.Stream{streamA})
-		must(err, "read cursors")
-		if len(got) != 1 || got[0].Position != at || !bytes.Equal(got[0].Token, []byte{byte(at)}) {
-			failf("cursors %+v, want the one of position %d", got, at)
-		}
-	}
-	send(0, 10)
-	want(10)
-	send(20, 30) // what lies before it has not come
-	want(10)
-	send(10, 20)
-	want(30)
-	r.restart()
-	want(30)
 }
 
 func sinkOrphan(r *sinkRig) {
