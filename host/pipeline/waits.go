@@ -136,10 +136,18 @@ func (o *outbound) receiptWait(s *Status, fileAge time.Duration) Wait {
 	case o.flushPending():
 		w.Since = latest(w.Since, o.flushedAt)
 	default:
-		w.Reason, w.Routine = "records become durable when the sink completes its file", true
+		w.Reason, w.Routine = o.unconfirmedKind()+" become durable when the sink completes its file", true
 		w.Until = o.oldestUnflushed().Add(cmp.Or(fileAge, o.cfg.MaxAckDelay))
 	}
 	return w
+}
+
+// unconfirmedKind does not speak of records where only cursors or transaction markers wait.
+func (o *outbound) unconfirmedKind() string {
+	if slices.ContainsFunc(o.items, func(it *item) bool { return it.records > 0 }) {
+		return "records"
+	}
+	return "positions"
 }
 
 func (sec *secondaries) waits() (all []Wait) {

@@ -44,7 +44,7 @@ var waitCases = map[string]struct {
 	"sink silent":  {change: func(_ *Config, _ *fakeTopic, s *fakeSink) { s.script = silence }, part: PartSink, says: "not confirmed"},
 	"file open": {change: func(c *Config, _ *fakeTopic, s *fakeSink) {
 		c.SinkCaps.HoldsUntilClose, c.MaxAckDelay, s.hold = true, time.Minute, true
-	}, part: PartSink, says: "completes its file", until: true, routine: true},
+	}, part: PartSink, says: "records become durable when the sink completes its file", until: true, routine: true},
 	"file overdue": {change: func(c *Config, _ *fakeTopic, s *fakeSink) {
 		c.SinkCaps.HoldsUntilClose, c.MaxAckDelay, s.script = true, time.Second, silence
 	}, part: PartSink, says: "not confirmed"},
@@ -95,6 +95,22 @@ func TestAnOutdatedEndIsNotBelowWhatIsCommitted(t *testing.T) {
 		r.ev.Lag([]sdk.Lag{{Stream: part(0), Run: r.runOf(part(0)), End: 12}})
 		if s := p.Status().Streams[0]; s.Committed != 30 || s.End != 30 {
 			t.Errorf("%+v", s)
+		}
+	})
+}
+
+func TestAFileWithoutRecordsIsNotSaidToHaveAny(t *testing.T) {
+	var src *fakeSource
+	following(t, func(c *Config, topic *fakeTopic, s *fakeSink) {
+		src, topic.initial = c.Source.(*fakeSource), sdk.StartLatest
+		c.SinkCaps.HoldsUntilClose, c.MaxAckDelay, s.hold = true, time.Minute, true
+	}, func(p *Pipeline, _ *fakeTopic, _ *fakeSink) {
+		synctest.Wait()
+		r := src.reader()
+		r.send(t.Context(), sdk.Start{Stream: part(0), Run: r.runOf(part(0))}, 30, 30)
+		synctest.Wait()
+		if w := p.Status().Waits; len(w) != 1 || !strings.HasPrefix(w[0].Reason, "positions become durable") {
+			t.Errorf("%+v", w)
 		}
 	})
 }
