@@ -265,7 +265,7 @@ func TestRevokingEndsAtItsDeadline(t *testing.T) {
 	}
 }
 
-func TestGapAndEndedStayBehindBatches(t *testing.T) {
+func TestGapEndedAndLagStayBehindBatches(t *testing.T) {
 	s, e := newScripted(), newEars()
 	e.block = make(chan struct{})
 	r, ev := openScripted(t, s, e)
@@ -273,14 +273,17 @@ func TestGapAndEndedStayBehindBatches(t *testing.T) {
 	ev.Batch(t.Context(), batchOf(t, orders, 0, 1, 1))
 	ev.Gap(sdk.Gap{Stream: orders})
 	ev.Ended([]uint64{1})
+	ev.Lag([]sdk.Lag{{Stream: orders}})
 	ev.Lost([]uint64{1})
 	if got := receive(t, e.other, "event"); got != "lost" {
 		t.Errorf("%s came before the batch", got)
 	}
 	close(e.block)
 	receive(t, e.batches, "batch")
-	if a, b := receive(t, e.other, "gap"), receive(t, e.other, "end"); a != "gap" || b != "ended" {
-		t.Errorf("got %s, %s", a, b)
+	for _, want := range []string{"gap", "ended", "lag orders"} {
+		if got := receive(t, e.other, want); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
 	}
 }
 

@@ -52,7 +52,8 @@ func (s *sourceSession) lost(m *twgpb.Lost) error {
 	})
 }
 
-// lag hands on where streams end, and what became of topics.
+// lag hands on where streams end, and what became of topics. A host may stop at an end, so
+// that goes through both inboxes, and overtakes neither an assignment nor a batch.
 func (s *sourceSession) lag(m *twgpb.Lag) error {
 	l, err := eachErr(m.GetStreams(), fromLag)
 	if err != nil {
@@ -62,10 +63,10 @@ func (s *sourceSession) lag(m *twgpb.Lag) error {
 		if t := m.GetTopics(); t != nil {
 			s.ev.Topics(each(t.GetTopics(), fromTopic))
 		}
-		if len(l) > 0 {
-			s.ev.Lag(l)
+		if len(l) == 0 {
+			return nil
 		}
-		return nil
+		return s.data.put(func(context.Context) error { s.ev.Lag(l); return nil })
 	})
 }
 
