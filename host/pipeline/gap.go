@@ -17,15 +17,13 @@ func (a *assignments) handleGap(g sdk.Gap) {
 	}
 	cut := g.Cause == sdk.GapDiverged || g.Available < g.Wanted
 	switch {
-	case g.Cause == sdk.GapBegunAnew && a.cfg.SourceCaps.Renames:
+	case a.cfg.SourceCaps.Renames && (g.Cause == sdk.GapBegunAnew || cut && a.cfg.OnDivergence == DivergenceNewIncarnation):
 		st.successor = offsetstore.Successor(st.key)
 		st.target, st.ended = sdk.NoPosition, false // both described the old content
 	case cut && !a.cfg.SourceCaps.Renames:
 		a.halt(fmt.Errorf("stream %s cannot be read at position %d: %s; its log differs from what was read, from position %d on at the latest",
 			g.Stream, g.Wanted, g.Reason, g.Available))
 		return
-	case cut && a.cfg.OnDivergence == DivergenceNewIncarnation:
-		st.successor = offsetstore.Successor(st.key)
 	case cut:
 		a.halt(fmt.Errorf("stream %s cannot be read at position %d: %s; its log differs from what was read, from position %d on at the latest. "+
 			`To read its current contents as another stream, set on_divergence = "new_incarnation" in the pipeline`,

@@ -1,6 +1,7 @@
 package pipeline
 
 import (
+	"context"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -59,6 +60,32 @@ func TestSuccessorsStartIsCommitted(t *testing.T) {
 		err := runFor(t, cfg, time.Minute)
 		if at := topic.committedAt(offsetstore.Successor(part(0))); err != nil || at != 30 {
 			t.Errorf("committed at %d (%v), want 30", at, err)
+		}
+	})
+}
+
+// The end that a run set out for may never come again once the log is cut.
+func TestCatchingUpEndsWhereTheCutLogDoes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		topic := newTopic(1, 30)
+		cfg, src := config(topic, &fakeSink{store: newStore()}), strictSource(topic)
+		cfg.Source, cfg.SourceCaps.Renames, cfg.OnDivergence = src, true, DivergenceNewIncarnation
+		src.refuseStart = func(starts []sdk.Start) error {
+			if st := starts[0]; st.Name() == part(0) {
+				ev, oldEnd := src.reader().ev, []sdk.Lag{{Stream: st.Stream, Run: st.Run, End: 100}}
+				ev.Lag(oldEnd)
+				time.AfterFunc(time.Second, func() {
+					ev.Gap(sdk.Gap{Stream: st.Stream, Run: st.Run, Wanted: 31, Available: 30, Cause: sdk.GapDiverged})
+					ev.Lag(oldEnd)
+				})
+			}
+			return nil
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		err := New(cfg).Run(ctx)
+		if at := topic.committedAt(offsetstore.Successor(part(0))); err != nil || ctx.Err() != nil || at != 30 {
+			t.Errorf("ended with %v (%v), committed at %d", err, ctx.Err(), at)
 		}
 	})
 }

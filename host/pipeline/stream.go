@@ -57,7 +57,7 @@ func (st *stream) noteEnd(end int64) {
 	}
 	st.end = end
 	st.ends.add(time.Now(), end)
-	if st.target < 0 {
+	if st.target < 0 && st.successor == (sdk.Stream{}) { // else it may be from before the cut
 		st.target = end
 	}
 }
