@@ -65,6 +65,31 @@ func (r *reader) measureLag(ctx context.Context) []sdk.Lag {
 	return lags
 }
 
+// holdsLag reports whether a run that seems to have nothing to read may yet send a gap or a cursor.
+// A host would take its end for having caught up, and stop before either.
+func (t *table) holdsLag(id uint64, end int64) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	x := t.runs[id]
+	return x != nil && x.unproven && end <= x.durable
+}
+
+func (r *reader) releaseLag(x *run) {
+	if r.table.prove(x) {
+		wake(r.lagWanted)
+	}
+}
+
+// prove leaves a run that has moved to endSend, since the host does not have its cursor before.
+func (t *table) prove(x *run) (changed bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if changed = x.unproven && x.next == x.durable; changed {
+		x.unproven = false
+	}
+	return changed
+}
+
 // unanswered are the topics with a partition of which nobody says where it ends,
 // and why: the broker that leads it may be the only one that is away.
 func unanswered(answers map[partition]answer) map[string]string {

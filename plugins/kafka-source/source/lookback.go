@@ -1,6 +1,8 @@
 package source
 
 import (
+	"cmp"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -14,15 +16,19 @@ import (
 
 const (
 	lookBackTries = 3
-	// lookBackWithin bounds how long a run's lag is held back for the sake of its cursor.
-	lookBackWithin = 15 * time.Second
+	// quotaPatience is how long a quota may refuse every try. It is about three of Kafka's default
+	// quota windows; a batch that exceeds what one of them allows is never sent.
+	quotaPatience = 30 * time.Second
 )
 
 // lookBack belongs to whoever holds the run.
 type lookBack struct {
-	tries int  // that are left
-	due   bool // with the next request
-	asked bool // by the last request
+	wanted         bool
+	tries          int  // that are left
+	due            bool // with the next request
+	asked          bool // by the last request
+	found          bool // and on its way to the sender
+	throttledSince time.Time
 }
 
 // hadNoRoom repeats a try without counting it. The run's turn to be first in a request comes.
@@ -32,9 +38,23 @@ func (b *lookBack) hadNoRoom() {
 	}
 }
 
-// wantLookBack prepares a new run. It holds back the lag, by which a host might stop before it has the cursor.
-func (x *run) wantLookBack(now time.Time) {
-	x.back.tries, x.lagFrom = lookBackTries, now.Add(lookBackWithin)
+// throttled does not count a try, as long as the quota lets some run's through.
+func (b *lookBack) throttled(now, lastFound time.Time) {
+	b.throttledSince = cmp.Or(b.throttledSince, now)
+	if b.tries++; min(now.Sub(b.throttledSince), now.Sub(lastFound)) > quotaPatience {
+		b.tries = 0
+	}
+}
+
+// overQuota deals with a request that was refused whole. The first try may be to blame, so it goes to the back.
+func (r *reader) overQuota(runs []*run) {
+	tried := slices.DeleteFunc(slices.Clone(runs), func(x *run) bool { return !x.back.asked })
+	for _, x := range tried {
+		x.back.throttled(r.table.now(), time.UnixMilli(r.lookedBackMS.Load()))
+	}
+	if len(tried) > 0 {
+		r.table.retryLater(tried[0], 0)
+	}
 }
 
 // fetchOffset is for a request that is about to be sent. An ordinary one follows each
@@ -47,14 +67,18 @@ func (x *run) fetchOffset() int64 {
 	return x.next - 1
 }
 
-// planLookBack follows an ordinary answer without records.
+// planLookBack follows an ordinary answer without records, which shows that the log continues the run.
 func (r *reader) planLookBack(x *run, p *kmsg.FetchResponseTopicPartition) {
 	switch {
-	case len(x.epochs) > 0 || p.LastStableOffset != x.next:
-	case x.back.tries > 0 && p.LogStartOffset < x.next:
+	case x.back.found, p.LastStableOffset > x.next, x.fromFollower() && p.HighWatermark < x.next:
+	case !x.back.wanted || p.LogStartOffset >= x.next || p.LastStableOffset < x.next:
+		r.releaseLag(x)
+	case x.back.tries > 0:
 		x.back.due = true
 	default:
-		r.table.releaseLag(x)
+		x.back.wanted = false
+		r.warn("the last batch cannot be fetched, so a truncation before the next record could go unnoticed", "", "partition", x.partition().String(), "position", x.next)
+		r.releaseLag(x)
 	}
 }
 
@@ -63,7 +87,10 @@ func (r *reader) planLookBack(x *run, p *kmsg.FetchResponseTopicPartition) {
 func (r *reader) readBack(x *run, p *kmsg.FetchResponseTopicPartition, crowded bool) (part, bool) {
 	b, _, err := recordbatch.Read(p.RecordBatches)
 	if err == nil && x.follows(&b) {
-		return r.replaceEpochs(x, x.next, history{{b.LeaderEpoch, b.First}}), true
+		cursor := r.replaceEpochs(x, x.next, history{{b.LeaderEpoch, b.First}})
+		x.back.found = true
+		r.lookedBackMS.Store(r.table.now().UnixMilli())
+		return cursor, true
 	}
 	if crowded && p.ErrorCode == 0 && p.LastStableOffset == x.next {
 		x.back.hadNoRoom()
@@ -74,18 +101,4 @@ func (r *reader) readBack(x *run, p *kmsg.FetchResponseTopicPartition, crowded b
 // follows reports whether b ends at the run's position, and has an epoch that can be true.
 func (x *run) follows(b *recordbatch.Batch) bool {
 	return b.First < x.next && b.Next == x.next && 0 <= b.LeaderEpoch && b.LeaderEpoch <= x.askedEpoch
-}
-
-func (t *table) releaseLag(x *run) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	x.lagFrom = time.Time{}
-}
-
-// holdsLag reports whether a run that has nothing to read is yet to send its cursor.
-func (t *table) holdsLag(id uint64, end int64) bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	x := t.runs[id]
-	return x != nil && x.durable == end && t.now().Before(x.lagFrom)
 }

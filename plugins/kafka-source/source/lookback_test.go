@@ -4,8 +4,10 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"slices"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -100,5 +102,53 @@ func TestFailedLookBackHoldsUpNothing(t *testing.T) {
 			h.untilRows(5)
 			h.untilCalm()
 		})
+	}
+}
+
+// Kafka refuses a whole request for one batch that exceeds the quota's window.
+func TestLookBackOverQuotaHoldsUpNoNeighbour(t *testing.T) {
+	t.Parallel()
+	b := newBroker(t)
+	b.create(2, "t", nil)
+	b.fill("t", 0, 0, 10)
+	var refused atomic.Int32
+	b.ControlKey(int16(kmsg.Fetch), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		b.KeepControl()
+		if !slices.ContainsFunc(r.(*kmsg.FetchRequest).Topics[0].Partitions, func(p kmsg.FetchRequestTopicPartition) bool { return p.FetchOffset == 9 }) {
+			return nil, nil, false
+		}
+		refused.Add(1)
+		resp := r.ResponseKind().(*kmsg.FetchResponse)
+		resp.ThrottleMillis = 10
+		return resp, nil, true
+	})
+	h := newHost(t).open(fromLatest(b))
+	h.until("the neighbour's lag", func() bool { return len(h.ends) > 0 })
+	b.poll("more refusals than tries", func() bool { return refused.Load() > lookBackTries })
+	b.fill("t", 1, 0, 5)
+	h.untilRows(5)
+}
+
+func TestLookBackGivesUpOnAQuota(t *testing.T) {
+	began := time.Now()
+	for name, c := range map[string]struct {
+		after     time.Duration
+		lastFound time.Time
+		tries     int
+	}{
+		"for a while":              {quotaPatience, time.Time{}, lookBackTries},
+		"for too long":             {2 * quotaPatience, began, 0},
+		"while others get through": {time.Hour, began.Add(time.Hour - time.Second), lookBackTries},
+	} {
+		x := &run{next: 10}
+		x.beginWith(nil)
+		for _, now := range []time.Time{began, began.Add(c.after)} {
+			x.back.due = true
+			x.fetchOffset()
+			x.back.throttled(now, c.lastFound)
+		}
+		if x.back.tries != c.tries {
+			t.Errorf("%s: %d tries are left, want %d", name, x.back.tries, c.tries)
+		}
 	}
 }

@@ -36,6 +36,8 @@ type reader struct {
 	// joined: the group has answered this member, if only with no partitions.
 	joined  atomic.Bool
 	standby atomic.Bool // see watchStandby
+	// lookedBackMS is when a look back last succeeded.
+	lookedBackMS atomic.Int64
 	// unknownSince has the topics that the brokers do not know. It belongs to watchMetadata.
 	unknownSince map[string]time.Time
 

@@ -17,6 +17,10 @@ func (r *reader) readResponse(ctx context.Context, resp *kmsg.FetchResponse, run
 	var c chunk
 	c.throttled = time.Now().Add(time.Duration(resp.ThrottleMillis) * time.Millisecond)
 	byTopic, total := indexResponse(resp)
+	if len(byTopic) == 0 && resp.ThrottleMillis > 0 {
+		r.overQuota(runs)
+		return c
+	}
 	crowded := false
 	for _, x := range runs {
 		p := byTopic[partition{string(x.topicID[:]), x.stream.Partition}]
@@ -24,7 +28,7 @@ func (r *reader) readResponse(ctx context.Context, resp *kmsg.FetchResponse, run
 			p = byTopic[partition{x.stream.Topic, x.stream.Partition}]
 		}
 		if p == nil {
-			// A broker leaves out what it had no room for, and everything over a quota.
+			// A broker leaves out what it had no room for.
 			if total == 0 && resp.ThrottleMillis == 0 {
 				r.fetchAgain(x, errors.New("the broker's answer leaves it out"))
 			} else {

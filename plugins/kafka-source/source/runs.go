@@ -107,7 +107,7 @@ func (t *table) endSend(runs []*run) {
 	defer t.mu.Unlock()
 	for _, r := range runs {
 		r.sending--
-		r.lagFrom = time.Time{}
+		r.unproven = false
 	}
 	t.notify()
 }

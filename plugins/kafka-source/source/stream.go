@@ -71,8 +71,8 @@ type run struct {
 	// refusedSince, also the holder's, is since when every answer has called next out of range.
 	refusedSince time.Time
 	back         lookBack
-	// lagFrom is when the host may be told that the run has nothing to read.
-	lagFrom time.Time
+	// unproven: the host must not be told yet that the run has nothing to read.
+	unproven bool
 	// retryAt keeps the run from being fetched after an error. Otherwise it is when
 	// the run last moved on.
 	retryAt time.Time
@@ -99,11 +99,11 @@ type run struct {
 }
 
 // beginWith gives a new run what is known of the records below it.
-func (x *run) beginWith(epochs history, now time.Time) {
-	x.epochs, x.sentEpochs = epochs, epochs
+func (x *run) beginWith(epochs history) {
+	x.epochs, x.sentEpochs, x.unproven = epochs, epochs, x.next > 0
 	switch {
 	case len(epochs) == 0 && x.next > 0:
-		x.wantLookBack(now)
+		x.back = lookBack{wanted: true, tries: lookBackTries}
 	case len(epochs) > 0 && strings.Contains(x.stream.Incarnation, cutMark): // it may be stored only under the name before
 		x.noteEpochs(epochs, x.next)
 	}

@@ -116,7 +116,7 @@ func (t *table) start(starts []sdk.Start, histories []history) error {
 			id: st.Run, stream: s.name, topicID: s.topicID, parts: s.parts,
 			next: st.Position, sent: st.Position, durable: st.Position, committed: sdk.NoPosition,
 		}
-		s.run.beginWith(histories[i], t.now())
+		s.run.beginWith(histories[i])
 		t.runs[st.Run] = s.run
 	}
 	t.notify()
