@@ -35,6 +35,7 @@ func (r *reader) begin(ctx context.Context) {
 			r.wg.Go(func() { r.reviewAssignment(ctx) })
 		}
 	}
+	r.wg.Go(func() { r.watchSeeds(ctx) })
 	r.wg.Go(func() { r.announce(ctx) })
 	r.wg.Go(func() { r.reportLag(ctx) })
 	r.wg.Go(func() { r.newSender().run(ctx, r.chunks) })

@@ -5,12 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/twg-io/twg/sdk"
 )
@@ -37,10 +35,9 @@ func (r *reader) contactWithin() time.Duration {
 // firstContact tries to reach a broker for as long as it may. False: there is
 // nothing more to do.
 func (r *reader) firstContact(ctx context.Context) bool {
-	scout, err := r.seeds.newClient(r.set.Brokers)
+	seed, err := r.findSeed(ctx)
 	if err == nil {
-		defer scout.Close()
-		err = r.keepReaching(ctx, scout)
+		err = r.connect(ctx, seed)
 	}
 	if err != nil && ctx.Err() == nil {
 		r.halting.Do(func() { r.events.Fail(err) })
@@ -48,21 +45,24 @@ func (r *reader) firstContact(ctx context.Context) bool {
 	return err == nil
 }
 
-func (r *reader) keepReaching(ctx context.Context, scout *kgo.Client) error {
+func (r *reader) findSeed(ctx context.Context) (string, error) {
+	configured, advertised := r.seeds.newScout(), r.seeds.newScout()
+	defer configured.close()
+	defer advertised.close()
 	contact, within := subject{kind: "contact"}, r.contactWithin()
 	deadline := time.Now().Add(within)
 	defer r.waits.end(contact)
 	var last error
 	for {
-		err := r.reach(ctx, scout, min(metadataAttempt, max(time.Until(deadline), contactLeast)))
-		if err == nil || ctx.Err() != nil || errors.Is(err, errClient) {
-			return err
+		seed, err := r.reach(ctx, configured, advertised, min(metadataAttempt, max(time.Until(deadline), contactLeast)))
+		if err == nil || ctx.Err() != nil {
+			return seed, err
 		}
 		if last == nil || !errors.Is(err, context.DeadlineExceeded) { // a timeout says least
 			last = err
 		}
 		if failed := r.unreachable(last, time.Now().After(deadline)); failed != nil {
-			return failed
+			return "", failed
 		}
 		r.waits.note(contact, wait{reason: fmt.Sprintf("%s: %v%s", r.reaching(), last, ruleFor(last).hint()), until: deadline})
 		r.warn("no broker answers, trying again", "", "brokers", strings.Join(r.set.Brokers, ","), "error", last)
@@ -72,32 +72,17 @@ func (r *reader) keepReaching(ctx context.Context, scout *kgo.Client) error {
 
 func (r *reader) reaching() string { return "reach brokers " + strings.Join(r.set.Brokers, ", ") }
 
-// reach succeeds if one of the configured brokers answers, and then one of
-// those that it names.
-func (r *reader) reach(ctx context.Context, scout *kgo.Client, within time.Duration) error {
-	first, err := askAny(ctx, scout.SeedBrokers(), within)
+// reach returns an address that the cluster advertises, and that answers.
+func (r *reader) reach(ctx context.Context, configured, advertised *scout, within time.Duration) (string, error) {
+	first, err := configured.askAny(ctx, r.set.Brokers, within)
+	if err != nil || slices.Contains(first.advertised, first.from) {
+		return first.from, err
+	}
+	second, err := advertised.askAny(ctx, first.advertised, within)
 	if err != nil {
-		return err
+		return "", fmt.Errorf("%w (%s; check advertised.listeners): %v", errAdvertised, strings.Join(first.advertised, ", "), err)
 	}
-	if seed := r.set.Brokers[first.index]; r.connected.Load() {
-		r.useSeeds(seed)
-	} else if err := r.connect(ctx, seed); err != nil {
-		return err
-	}
-	return r.reachAdvertised(ctx, first.named, within)
-}
-
-func (r *reader) reachAdvertised(ctx context.Context, named []kmsg.MetadataResponseBroker, within time.Duration) error {
-	var brokers []*kgo.Broker
-	var addresses []string
-	for _, b := range named {
-		brokers = append(brokers, r.client.Broker(int(b.NodeID)))
-		addresses = append(addresses, address(b.Host, b.Port))
-	}
-	if _, err := askAny(ctx, brokers, within); err != nil {
-		return fmt.Errorf("%w (%s; check advertised.listeners): %v", errAdvertised, strings.Join(addresses, ", "), err)
-	}
-	return nil
+	return second.from, nil
 }
 
 func address(host string, port int32) string { return net.JoinHostPort(host, strconv.Itoa(int(port))) }

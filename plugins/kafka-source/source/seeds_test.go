@@ -2,6 +2,8 @@ package source
 
 import (
 	"fmt"
+	"io"
+	"net"
 	"slices"
 	"testing"
 	"time"
@@ -31,6 +33,27 @@ func TestSilentSeedsHoldUpNoStart(t *testing.T) {
 		h.untilRows(10)
 		h.untilSeeds(b, 1)
 	}
+}
+
+// A load balancer may take one connection and then no more.
+func TestOneAnswerOfASeedIsEnough(t *testing.T) {
+	t.Parallel()
+	b, balancer := filled(t), newDoor(t)
+	far, err := net.Dial("tcp", b.brokers()[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer far.Close()
+	go func() {
+		if near, err := balancer.Accept(); err == nil {
+			defer near.Close()
+			go io.Copy(near, far)
+			_, _ = io.Copy(far, near)
+		}
+	}()
+	set := b.settings("g", "t")
+	set.Brokers, set.MetadataMaxAge = []string{balancer.Addr().String()}, time.Hour
+	newHost(t).open(set).untilRows(10)
 }
 
 func TestSeedsAreAddedAndDropped(t *testing.T) {

@@ -17,7 +17,6 @@ func (r *reader) watchMetadata(ctx context.Context) {
 	if !r.firstContact(ctx) {
 		return
 	}
-	r.wg.Go(func() { r.watchSeeds(ctx) })
 	fetching := make(map[int32]bool)
 	missing := make(map[string]string)
 	for {
