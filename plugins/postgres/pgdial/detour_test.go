@@ -27,6 +27,9 @@ func connectsTo(t *testing.T, d *Dialer, want *postgres.Server) {
 	if got := conn.PgConn().Conn().RemoteAddr().String(); got != want.Addr() {
 		t.Fatalf("connected to %s, want %s", got, want.Addr())
 	}
+	if !strings.HasPrefix(d.TargetOf(conn), want.Addr()) {
+		t.Errorf("messages name %s, want %s", d.TargetOf(conn), want.Addr())
+	}
 }
 
 func TestFurtherConnectionsPassOverASilentHost(t *testing.T) {

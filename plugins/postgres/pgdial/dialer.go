@@ -65,6 +65,14 @@ func New(text string, opt Options) (*Dialer, error) {
 	return &Dialer{dsn, cfg, opt, trouble.New("connect", opt.RefusalPatience), new(detour), new(atomic.Bool), nil}, nil
 }
 
+// TargetOf is Target with the host that conn leads to, if the DSN has several.
+func (d *Dialer) TargetOf(conn *pgx.Conn) string {
+	if oneHost(d.cfg) {
+		return d.Target()
+	}
+	return conn.PgConn().Conn().RemoteAddr().String() + "/" + d.cfg.Database
+}
+
 // Target is the database's name, for people.
 func (d *Dialer) Target() string {
 	return net.JoinHostPort(d.cfg.Host, strconv.Itoa(int(d.cfg.Port))) + "/" + d.cfg.Database

@@ -15,10 +15,10 @@ import (
 func (d *Dialer) explain(err error) error {
 	if refused := d.refusedParameter(err); refused != nil {
 		err = refused
-	} else if pgconn.Timeout(err) || errors.Is(err, context.DeadlineExceeded) {
-		err = fmt.Errorf("nobody answers in time; check the address, firewalls and a pooler's pool_size: %w", err)
 	} else if isFull(err) {
 		err = fmt.Errorf(`no connection is left, and twg itself may hold them; allow as many as docs/plugins/postgres.md lists under "Connecting": %w`, err)
+	} else if pgconn.Timeout(err) || errors.Is(err, context.DeadlineExceeded) {
+		err = fmt.Errorf("nobody answers in time; check the address, firewalls and a pooler's pool_size: %w", err)
 	} else if invalid := d.invalidCertificate(time.Now()); invalid != "" {
 		err = fmt.Errorf("%s: %w", invalid, err)
 	}

@@ -9,24 +9,34 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
+// process names a backend. Its pid alone may also be in use on the server that takes over.
+type process struct {
+	pid         uint32
+	serverStart int64
+}
+
+var errGone = errors.New("the server that takes writes does not have that process")
+
+const serverStartSQL = "(extract(epoch from pg_postmaster_start_time()) * 1e6)::bigint"
+
 const activitySQL = `select coalesce(wait_event_type, ''), coalesce(wait_event, ''), coalesce(state = 'active' and query_start < now() - interval '10s', false)
-	from pg_stat_activity where pid = $1`
+	from pg_stat_activity where pid = $1 and $2 = ` + serverStartSQL
 
 // obstacle says what keeps a backend from answering; empty if nothing does.
-func obstacle(ctx context.Context, conn *pgx.Conn, pid uint32) (string, error) {
+func obstacle(ctx context.Context, conn *pgx.Conn, p *process) (string, error) {
 	var kind, event string
 	var slow bool
-	switch err := conn.QueryRow(ctx, activitySQL, pid).Scan(&kind, &event, &slow); {
+	switch err := conn.QueryRow(ctx, activitySQL, p.pid, p.serverStart).Scan(&kind, &event, &slow); {
 	case errors.Is(err, pgx.ErrNoRows):
-		return fmt.Sprintf("the connection to PostgreSQL process %d is silent, and the server no longer has that process", pid), nil
+		return "", errGone
 	case err != nil:
 		return "", err
 	case kind == "Lock":
-		return lockHolder(ctx, conn, pid)
+		return lockHolder(ctx, conn, p.pid)
 	case event == "SyncRep":
 		return "a commit waits for a synchronous standby to confirm it; see pg_stat_replication and synchronous_standby_names", nil
 	case slow && kind != "Client":
-		return fmt.Sprintf("PostgreSQL process %d has been working on one statement for more than 10s; look at the table's triggers and the server's load", pid), nil
+		return fmt.Sprintf("PostgreSQL process %d has been working on one statement for more than 10s; look at the table's triggers and the server's load", p.pid), nil
 	}
 	return "", nil
 }

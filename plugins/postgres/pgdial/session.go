@@ -15,7 +15,7 @@ const (
 	minVersion = 130000
 	// setUpWithin bounds the few round trips that follow a login.
 	setUpWithin = 30 * time.Second
-	// backendKey is where a connection's custom data has its backend's pid.
+	// backendKey is where a connection's custom data has its process.
 	backendKey = "backend"
 )
 
@@ -34,14 +34,15 @@ func (d *Dialer) setUp(ctx context.Context, conn *pgx.Conn) error {
 	if err != nil {
 		return err
 	}
-	conn.PgConn().CustomData()[backendKey] = pid
+	p := &process{pid: pid}
+	conn.PgConn().CustomData()[backendKey] = p
 	if _, err := conn.Exec(ctx, d.settings()); err != nil {
 		return fmt.Errorf("set up the session: %w", err)
 	}
 	if err := preferLZ4(ctx, conn); err != nil {
 		return fmt.Errorf("set up the session: %w", err)
 	}
-	return d.check(ctx, conn)
+	return d.check(ctx, conn, p)
 }
 
 // settings are what the session's guarantee rests on, whatever role and
@@ -56,11 +57,12 @@ func (d *Dialer) settings() string {
 		set tcp_keepalives_idle = 30; set tcp_keepalives_interval = 10; set tcp_keepalives_count = 3`, commit, d.opt.StatementTimeout.Milliseconds())
 }
 
-func (d *Dialer) check(ctx context.Context, conn *pgx.Conn) error {
+// check also completes p, to save a round trip.
+func (d *Dialer) check(ctx context.Context, conn *pgx.Conn, p *process) error {
 	var commit, fsync string
 	var version int
-	err := conn.QueryRow(ctx, "select current_setting('synchronous_commit'), current_setting('fsync'), current_setting('server_version_num')::int", pgx.QueryExecModeExec).
-		Scan(&commit, &fsync, &version)
+	err := conn.QueryRow(ctx, "select current_setting('synchronous_commit'), current_setting('fsync'), current_setting('server_version_num')::int, "+serverStartSQL, pgx.QueryExecModeExec).
+		Scan(&commit, &fsync, &version, &p.serverStart)
 	switch {
 	case err != nil:
 		return fmt.Errorf("ask the server for its settings: %w", err)

@@ -2,7 +2,10 @@ package pgdial
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"log/slog"
+	"net"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -16,14 +19,14 @@ const lookEvery = time.Second
 
 // Watch tells the host what keeps conn waiting, until the returned function is
 // called. Work that is quick costs only a timer; for work that is not, a second
-// connection asks the server.
+// connection asks the server. If that does not have conn's backend, conn is closed.
 func (d *Dialer) Watch(ctx context.Context, conn *pgx.Conn) (stop func()) {
-	pid, _ := conn.PgConn().CustomData()[backendKey].(uint32)
+	p, socket := conn.PgConn().CustomData()[backendKey].(*process), conn.PgConn().Conn()
 	ctx, cancel := context.WithCancel(ctx)
 	done := make(chan struct{})
 	timer := time.AfterFunc(lookEvery, func() {
 		defer close(done)
-		(&watcher{dial: d, pid: pid}).run(ctx)
+		(&watcher{dial: d, process: p, watched: socket}).run(ctx)
 	})
 	return func() {
 		cancel()
@@ -35,8 +38,10 @@ func (d *Dialer) Watch(ctx context.Context, conn *pgx.Conn) (stop func()) {
 
 type watcher struct {
 	dial *Dialer
-	pid  uint32
-	conn *pgx.Conn // nil until it is needed, and after an error
+	*process
+	watched net.Conn
+	missed  int       // looks in a row that did not find the process
+	conn    *pgx.Conn // nil until it is needed, and after an error
 }
 
 func (w *watcher) run(ctx context.Context) {
@@ -59,11 +64,28 @@ func (w *watcher) run(ctx context.Context) {
 // reason is empty if nothing is in the backend's way.
 func (w *watcher) reason(ctx context.Context) string {
 	reason, err := w.ask(ctx)
+	if errors.Is(err, errGone) {
+		w.miss()
+		return fmt.Sprintf("the connection to PostgreSQL process %d is silent, and %v", w.pid, err)
+	}
+	w.missed = 0
 	if err != nil {
 		w.disconnect()
 		return fmt.Sprintf("a statement has not ended, and the server cannot be asked why: %v", w.dial.explain(err))
 	}
 	return reason
+}
+
+// missedLooks leaves a backend's last words the time to arrive.
+const missedLooks = 3
+
+// miss ends the wait for a server that has been replaced. TCP would take a quarter of an hour
+// for that, and for ever if only the server's kernel, or a proxy, is still alive.
+func (w *watcher) miss() {
+	if w.missed++; w.missed == missedLooks {
+		slog.Warn("giving up a connection, as after a failover", "address", w.watched.RemoteAddr().String(), "process", w.pid, "reason", errGone)
+		w.watched.Close()
+	}
 }
 
 func (w *watcher) ask(ctx context.Context) (reason string, err error) {
@@ -74,7 +96,7 @@ func (w *watcher) ask(ctx context.Context) (reason string, err error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, w.dial.opt.ConnectTimeout)
 	defer cancel()
-	return obstacle(ctx, w.conn, w.pid)
+	return obstacle(ctx, w.conn, w.process)
 }
 
 func (w *watcher) disconnect() {

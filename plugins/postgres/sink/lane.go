@@ -60,7 +60,7 @@ func (l *lane) writer() func(context.Context, []*sinkkit.Job) error {
 }
 
 func (l *lane) about(err error) error {
-	return fmt.Errorf("write to %s at %s: %w", l.db.name, l.cfg.dial.Target(), advise(err))
+	return fmt.Errorf("write to %s at %s: %w", l.db.name, l.cfg.dial.TargetOf(l.db.conn), advise(err))
 }
 
 // claim makes sure that every span's stream is claimed under its epoch, and

@@ -40,7 +40,7 @@ func advise(err error) error {
 		return fmt.Errorf(`%w; grant what docs/plugins/postgres.md lists under "Privileges"`, err)
 	}
 	if errors.Is(err, net.ErrClosed) {
-		return fmt.Errorf("%w; the other side has ended it: see the server's log, idle_session_timeout, and any pooler or firewall", err)
+		return fmt.Errorf("%w; the other side has ended it, or has failed over: see the server's log, idle_session_timeout, and any pooler or firewall", err)
 	}
 	return err
 }

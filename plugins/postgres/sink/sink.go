@@ -97,7 +97,7 @@ func (c *config) open(ctx context.Context) (*opened, error) {
 	o := &opened{conn: conn}
 	if err := c.troubles.prepare.Note(advise(c.prepare(ctx, o))); err != nil {
 		pgdial.Discard(conn)
-		return nil, fmt.Errorf("prepare %s: %w", c.dial.Target(), err)
+		return nil, fmt.Errorf("prepare %s: %w", c.dial.TargetOf(o.conn), err)
 	}
 	return o, nil
 }

@@ -80,7 +80,7 @@ func (c *config) openToWrite(ctx context.Context) (*opened, error) {
 	unwatch()
 	if err != nil {
 		pgdial.Discard(o.conn)
-		return nil, fmt.Errorf("prepare %s: %w", c.dial.Target(), err)
+		return nil, fmt.Errorf("prepare %s: %w", c.dial.TargetOf(o.conn), err)
 	}
 	return o, nil
 }

@@ -1,0 +1,46 @@
+//go:build services
+
+package pgdial
+
+import (
+	"context"
+	"syscall"
+	"testing"
+	"time"
+)
+
+func TestAFrozenPrimaryIsGivenUp(t *testing.T) {
+	t.Parallel()
+	a, b := start(t, nil), start(t, nil)
+	d := behind(t, a.Addr(), b)
+	conn, err := d.Connect(t.Context())
+	must(t, err)
+	defer Discard(conn)
+	must(t, a.ReadOnly(t.Context(), true))
+	must(t, syscall.Kill(int(conn.PgConn().PID()), syscall.SIGSTOP))
+	defer a.Kill()
+
+	// On another machine the same pid may be in use.
+	namesake, err := connect(t, b.DSN(""))
+	must(t, err)
+	conn.PgConn().CustomData()[backendKey].(*process).pid = namesake.PgConn().PID()
+
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	defer d.Watch(ctx, conn)()
+	if _, err := conn.Exec(ctx, "select $1::int", 1); err == nil || ctx.Err() != nil {
+		t.Errorf("%v, want the connection closed", err)
+	}
+}
+
+func TestASlowStatementIsNotGivenUp(t *testing.T) {
+	t.Parallel()
+	d, err := New(start(t, nil).DSN(""), options)
+	must(t, err)
+	conn, err := d.Connect(t.Context())
+	must(t, err)
+	defer Discard(conn)
+	defer d.Watch(t.Context(), conn)()
+	_, err = conn.Exec(t.Context(), "select pg_sleep($1)", (missedLooks+2)*lookEvery.Seconds())
+	must(t, err)
+}
