@@ -47,7 +47,7 @@ func TestOneAnswerOfASeedIsEnough(t *testing.T) {
 	go func() {
 		if near, err := balancer.Accept(); err == nil {
 			defer near.Close()
-			go io.Copy(near, far)
+			go func() { _, _ = io.Copy(near, far) }()
 			_, _ = io.Copy(far, near)
 		}
 	}()
