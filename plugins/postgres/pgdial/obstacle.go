@@ -12,7 +12,7 @@ import (
 // process names a backend. Its pid alone may also be in use on the server that takes over.
 type process struct {
 	pid         uint32
-	serverStart int64
+	serverStart int64 // zero if the role may not ask
 }
 
 var errGone = errors.New("the server that takes writes does not have that process")
@@ -20,13 +20,20 @@ var errGone = errors.New("the server that takes writes does not have that proces
 const serverStartSQL = "(extract(epoch from pg_postmaster_start_time()) * 1e6)::bigint"
 
 const activitySQL = `select coalesce(wait_event_type, ''), coalesce(wait_event, ''), coalesce(state = 'active' and query_start < now() - interval '10s', false)
-	from pg_stat_activity where pid = $1 and $2 = ` + serverStartSQL
+	from pg_stat_activity where pid = $1`
+
+func (p *process) activity(ctx context.Context, conn *pgx.Conn) pgx.Row {
+	if p.serverStart == 0 {
+		return conn.QueryRow(ctx, activitySQL, p.pid)
+	}
+	return conn.QueryRow(ctx, activitySQL+" and $2 = "+serverStartSQL, p.pid, p.serverStart)
+}
 
 // obstacle says what keeps a backend from answering; empty if nothing does.
 func obstacle(ctx context.Context, conn *pgx.Conn, p *process) (string, error) {
 	var kind, event string
 	var slow bool
-	switch err := conn.QueryRow(ctx, activitySQL, p.pid, p.serverStart).Scan(&kind, &event, &slow); {
+	switch err := p.activity(ctx, conn).Scan(&kind, &event, &slow); {
 	case errors.Is(err, pgx.ErrNoRows):
 		return "", errGone
 	case err != nil:

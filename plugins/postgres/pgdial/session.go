@@ -2,10 +2,12 @@ package pgdial
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/twg-io/twg/sdk"
 )
@@ -61,8 +63,14 @@ func (d *Dialer) settings() string {
 func (d *Dialer) check(ctx context.Context, conn *pgx.Conn, p *process) error {
 	var commit, fsync string
 	var version int
-	err := conn.QueryRow(ctx, "select current_setting('synchronous_commit'), current_setting('fsync'), current_setting('server_version_num')::int, "+serverStartSQL, pgx.QueryExecModeExec).
-		Scan(&commit, &fsync, &version, &p.serverStart)
+	ask := func(serverStart string) error {
+		return conn.QueryRow(ctx, "select current_setting('synchronous_commit'), current_setting('fsync'), current_setting('server_version_num')::int, "+serverStart, pgx.QueryExecModeExec).
+			Scan(&commit, &fsync, &version, &p.serverStart)
+	}
+	err := ask(serverStartSQL)
+	if _, refused := errors.AsType[*pgconn.PgError](err); refused {
+		err = ask("0")
+	}
 	switch {
 	case err != nil:
 		return fmt.Errorf("ask the server for its settings: %w", err)

@@ -44,3 +44,16 @@ func TestASlowStatementIsNotGivenUp(t *testing.T) {
 	_, err = conn.Exec(t.Context(), "select pg_sleep($1)", (missedLooks+2)*lookEvery.Seconds())
 	must(t, err)
 }
+
+func TestARoleNeedNotKnowWhenTheServerStarted(t *testing.T) {
+	t.Parallel()
+	s := start(t, nil)
+	admin, err := connect(t, s.DSN(""))
+	must(t, err)
+	_, err = admin.Exec(t.Context(), "create role plain login; revoke execute on function pg_postmaster_start_time() from public")
+	must(t, err)
+	conn, err := connect(t, s.DSN("")+"&user=plain")
+	must(t, err)
+	_, err = obstacle(t.Context(), conn, conn.PgConn().CustomData()[backendKey].(*process))
+	must(t, err)
+}
