@@ -2,10 +2,12 @@ package pgstore
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/twg-io/twg/sdk"
 )
@@ -121,7 +123,15 @@ func (st *Store) register(ctx context.Context, tx pgx.Tx, session [16]byte, clai
 		insert into {backends} (pid, started, session, stream) select pg_backend_pid(), a.backend_start, $1, s
 			from pg_stat_activity a, unnest($2::uuid[]) s where a.pid = pg_backend_pid()
 		on conflict (stream, pid, started) do update set session = excluded.session`), session, ids)
-	return states, fenced, err
+	return states, fenced, explainHidden(err)
+}
+
+// explainHidden is for a session that has switched to a role which cannot see the login's backends.
+func explainHidden(err error) error {
+	if pg, ok := errors.AsType[*pgconn.PgError](err); ok && pg.Code == "23502" && pg.ColumnName == "started" { // not_null_violation
+		return sdk.Errorf(sdk.KindFatal, "", "the role in effect is not the login's, and cannot see its own connections; log in as that role, or grant it pg_read_all_stats and pg_signal_backend")
+	}
+	return err
 }
 
 // Reload reads what is held of each stream again.

@@ -83,3 +83,24 @@ func TestAMissingPrivilegePointsToTheDocs(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestASwitchedRoleIsToldWhatItLacks(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, shared)
+	plain, login := r.newRole()
+	_, owner := r.newRole()
+	r.exec("grant "+owner+" to "+login, "alter role "+login+" set role "+owner,
+		"grant all on database "+r.connect().Config().Database+" to "+owner, "grant all on schema public to "+owner)
+	s := plain.sink()
+	e := plain.acquire(s, "one", streamA)[0]
+	ses := plain.open(s)
+	ses.send(span(t, e, 0, 10))
+	wantFatal(t, ses.failure(), "pg_read_all_stats and pg_signal_backend")
+
+	r.exec("grant pg_read_all_stats, pg_signal_backend to " + owner)
+	for range 2 { // the second time it ends the first one's backend
+		s := plain.sink()
+		e := plain.acquire(s, "one", streamA)[0]
+		plain.open(s).deliver(span(t, e, 0, 10))
+	}
+}
