@@ -75,6 +75,8 @@ type Limits struct {
 	// OnlyTopic and OnlyIncarnation are set for a source while twg skip fetches one
 	// record. Empty: any. See Wants.
 	OnlyTopic, OnlyIncarnation string
+	// DropsCursors tells a source that no sink stores its cursors, so nothing should wait for one.
+	DropsCursors bool
 }
 
 // Wants is false for a stream that the host will never start. A source need not

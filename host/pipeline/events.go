@@ -28,7 +28,11 @@ func (e *events) post(f func()) {
 	})
 }
 
-func (e *events) Limits() sdk.Limits { return e.p.cfg.Limits }
+func (e *events) Limits() sdk.Limits {
+	l := e.p.cfg.Limits
+	l.DropsCursors = e.p.store == nil
+	return l
+}
 
 func (e *events) WaitCredit(ctx context.Context) (int64, error) {
 	return e.src.credit.wait(ctx, e.src.life)

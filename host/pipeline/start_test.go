@@ -31,3 +31,13 @@ func TestOnlyAStartThatIsTriedAgainSaysSo(t *testing.T) {
 		})
 	}
 }
+
+func TestASourceIsToldWhetherItsCursorsAreStored(t *testing.T) {
+	for _, stores := range []bool{true, false} {
+		cfg := config(newTopic(1, 0), &fakeSink{store: newStore()})
+		cfg.SinkCaps.OffsetStore = stores
+		if drops := (&events{p: New(cfg)}).Limits().DropsCursors; drops == stores {
+			t.Errorf("offset store: %t, drops cursors: %t", stores, drops)
+		}
+	}
+}

@@ -2425,8 +2425,10 @@ type Limits struct {
 	// so others need not be announced and must not be waited for. Empty: any.
 	OnlyTopic       []byte `protobuf:"bytes,5,opt,name=only_topic,json=onlyTopic,proto3" json:"only_topic,omitempty"`
 	OnlyIncarnation []byte `protobuf:"bytes,6,opt,name=only_incarnation,json=onlyIncarnation,proto3" json:"only_incarnation,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// For a source: no sink stores its cursors, so nothing should wait for one.
+	DropsCursors  bool `protobuf:"varint,7,opt,name=drops_cursors,json=dropsCursors,proto3" json:"drops_cursors,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Limits) Reset() {
@@ -2499,6 +2501,13 @@ func (x *Limits) GetOnlyIncarnation() []byte {
 		return x.OnlyIncarnation
 	}
 	return nil
+}
+
+func (x *Limits) GetDropsCursors() bool {
+	if x != nil {
+		return x.DropsCursors
+	}
+	return false
 }
 
 // Both sides send Ping every 5 s; the answer is Pong with the same nonce.
@@ -8919,7 +8928,7 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\amessage\x18\x04 \x01(\tR\amessage\x12&\n" +
 	"\x06stream\x18\x05 \x01(\v2\x0e.twg.v1.StreamR\x06stream\x12\x10\n" +
 	"\x03run\x18\x06 \x01(\x04R\x03run\x12\x1a\n" +
-	"\bposition\x18\a \x01(\x03R\bposition\"\xe1\x01\n" +
+	"\bposition\x18\a \x01(\x03R\bposition\"\x86\x02\n" +
 	"\x06Limits\x12#\n" +
 	"\rframe_records\x18\x01 \x01(\x03R\fframeRecords\x12\x1f\n" +
 	"\vframe_bytes\x18\x02 \x01(\x03R\n" +
@@ -8929,7 +8938,8 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"connect_ms\x18\x04 \x01(\x03R\tconnectMs\x12\x1d\n" +
 	"\n" +
 	"only_topic\x18\x05 \x01(\fR\tonlyTopic\x12)\n" +
-	"\x10only_incarnation\x18\x06 \x01(\fR\x0fonlyIncarnation\";\n" +
+	"\x10only_incarnation\x18\x06 \x01(\fR\x0fonlyIncarnation\x12#\n" +
+	"\rdrops_cursors\x18\a \x01(\bR\fdropsCursors\";\n" +
 	"\x04Ping\x12\x14\n" +
 	"\x05nonce\x18\x01 \x01(\x04R\x05nonce\x12\x1d\n" +
 	"\n" +

@@ -9,7 +9,7 @@ import (
 
 func toLimits(l sdk.Limits) *twgpb.Limits {
 	return &twgpb.Limits{FrameRecords: int64(l.FrameRecords), FrameBytes: int64(l.FrameBytes), MaxRecordBytes: int64(l.MaxRecordBytes),
-		ConnectMs: l.ConnectWithin.Milliseconds(), OnlyTopic: []byte(l.OnlyTopic), OnlyIncarnation: []byte(l.OnlyIncarnation)}
+		ConnectMs: l.ConnectWithin.Milliseconds(), OnlyTopic: []byte(l.OnlyTopic), OnlyIncarnation: []byte(l.OnlyIncarnation), DropsCursors: l.DropsCursors}
 }
 
 // fromLimits puts the default where the other side named no limit.
@@ -21,6 +21,7 @@ func fromLimits(l *twgpb.Limits) sdk.Limits {
 		ConnectWithin:   time.Duration(max(l.GetConnectMs(), 0)) * time.Millisecond,
 		OnlyTopic:       string(l.GetOnlyTopic()),
 		OnlyIncarnation: string(l.GetOnlyIncarnation()),
+		DropsCursors:    l.GetDropsCursors(),
 	}
 }
 

@@ -3,6 +3,7 @@ package source
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -53,6 +54,9 @@ func (r *reader) fetchFrom(ctx context.Context, broker int32) {
 // at once so that a quiet broker cannot keep its turn.
 func (r *reader) fetchOnce(ctx context.Context, broker int32, runs []*run, large int64) outlook {
 	wait := r.set.FetchMaxWait
+	if slices.ContainsFunc(runs, (*run).awaitsLeader) {
+		wait = 0
+	}
 	if large > 0 {
 		if r.large.Acquire(ctx, large) != nil {
 			return outlook{}

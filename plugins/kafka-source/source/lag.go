@@ -75,6 +75,7 @@ func (t *table) holdsLag(id uint64, end int64) bool {
 }
 
 func (r *reader) releaseLag(x *run) {
+	x.back.atLeader = false
 	if r.table.prove(x) {
 		wake(r.lagWanted)
 	}

@@ -1,7 +1,9 @@
 package source
 
 import (
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -43,4 +45,41 @@ func (h *host) wantLags(n int) {
 	if lags := h.reader.(*reader).measureLag(h.t.Context()); len(lags) != n {
 		h.t.Errorf("lags %v, want %d", lags, n)
 	}
+}
+
+func TestNoLagWaitsForACursorThatIsDropped(t *testing.T) {
+	t.Parallel()
+	b := filled(t)
+	b.ControlKey(int16(kmsg.Fetch), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		b.KeepControl()
+		resp := r.ResponseKind().(*kmsg.FetchResponse)
+		resp.ThrottleMillis = 3_600_000
+		return resp, nil, r.(*kmsg.FetchRequest).Topics[0].Partitions[0].FetchOffset < 10
+	})
+	h := newHost(t)
+	h.limits.DropsCursors = true
+	h.open(fromLatest(b)).until("lag", func() bool { return len(h.ends) == 1 })
+}
+
+func TestNoLagWaitsForAFollower(t *testing.T) {
+	t.Parallel()
+	b := filled(t, kfake.NumBrokers(2))
+	follower := 1 - b.LeaderFor("t", 0)
+	var followed atomic.Bool
+	b.ControlKey(int16(kmsg.Fetch), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		b.KeepControl()
+		req := r.(*kmsg.FetchRequest)
+		if b.CurrentNode() == follower {
+			followed.Store(true)
+			return emptyFetch(req, 5), nil, true // it is behind
+		}
+		resp := emptyFetch(req, 10).(*kmsg.FetchResponse)
+		resp.Topics[0].Partitions[0].PreferredReadReplica = follower
+		return resp, nil, req.Rack != ""
+	})
+	set := fromLatest(b)
+	set.Rack, set.MetadataMaxAge, set.FetchMaxWait = "near", time.Hour, time.Hour
+	h := newHost(t).open(set)
+	h.until("lag and cursor", func() bool { return len(h.ends) == 1 && len(h.cursors) == 1 })
+	b.poll("fetch from the follower", followed.Load)
 }

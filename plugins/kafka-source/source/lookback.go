@@ -28,6 +28,7 @@ type lookBack struct {
 	due            bool // with the next request
 	asked          bool // by the last request
 	found          bool // and on its way to the sender
+	atLeader       bool // see redirected
 	throttledSince time.Time
 }
 
@@ -70,11 +71,15 @@ func (x *run) fetchOffset() int64 {
 // planLookBack follows an ordinary answer without records, which shows that the log continues the run.
 func (r *reader) planLookBack(x *run, p *kmsg.FetchResponseTopicPartition) {
 	switch {
-	case x.back.found, p.LastStableOffset > x.next, x.fromFollower() && p.HighWatermark < x.next:
+	case p.LastStableOffset > x.next:
+		x.back.atLeader = false
+	case x.back.found, x.fromFollower() && p.HighWatermark < x.next:
 	case !x.back.wanted || p.LogStartOffset >= x.next || p.LastStableOffset < x.next:
 		r.releaseLag(x)
 	case x.back.tries > 0:
-		x.back.due = true
+		if x.back.due = true; r.events.Limits().DropsCursors {
+			r.releaseLag(x)
+		}
 	default:
 		x.back.wanted = false
 		r.warn("the last batch cannot be fetched, so a truncation before the next record could go unnoticed", "", "partition", x.partition().String(), "position", x.next)

@@ -3,6 +3,8 @@ package source
 import (
 	"slices"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // route is where a run is fetched from, if that is not left to its leader. It
@@ -31,10 +33,26 @@ func (x *run) fromFollower() bool { return x.route.following }
 // rackFor is the rack to name in a request. A leader that knows it sends no
 // records, only the follower's id, so it is left out while a run avoids one.
 func (r *reader) rackFor(runs []*run) string {
-	if r.set.Rack == "" || slices.ContainsFunc(runs, func(x *run) bool { return !x.route.following && time.Now().Before(x.route.until) }) {
+	if r.set.Rack == "" || slices.ContainsFunc(runs, (*run).avoidsFollower) {
 		return ""
 	}
 	return r.set.Rack
+}
+
+// redirected keeps a run with its leader until its lag can be told. The follower
+// may be silent, or busy with a request that waits for records.
+func (r *reader) redirected(x *run, p *kmsg.FetchResponseTopicPartition) {
+	if !x.fromFollower() && !x.awaitsLeader() && !x.back.found && r.table.holdsLag(x.id, p.LastStableOffset) {
+		x.back.atLeader = true
+		return
+	}
+	r.follow(x, p.PreferredReadReplica)
+}
+
+func (x *run) awaitsLeader() bool { return x.back.atLeader }
+
+func (x *run) avoidsFollower() bool {
+	return x.awaitsLeader() || !x.route.following && time.Now().Before(x.route.until)
 }
 
 // follow takes the leader's advice.

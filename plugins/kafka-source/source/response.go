@@ -103,7 +103,7 @@ func (r *reader) readPartition(ctx context.Context, x *run, p *kmsg.FetchRespons
 	case len(p.RecordBatches) > 0:
 		return r.readBatches(x, p, len(p.RecordBatches) == total)
 	case p.PreferredReadReplica >= 0 && r.set.Rack != "":
-		r.follow(x, p.PreferredReadReplica)
+		r.redirected(x, p)
 	default:
 		if total == 0 || p.LastStableOffset <= x.next { // else it only had no room
 			r.waits.end(x.subject(waitFetch))
