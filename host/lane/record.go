@@ -39,6 +39,19 @@ func (l *Lane) recordLoop(ctx context.Context) {
 	}
 }
 
+// Restate has the live floors of the running streams recorded again. A store that was away
+// may have lost them, and an idle stream's tail would then never be rebuilt.
+func (l *Lane) Restate() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, st := range l.streams {
+		if st.running {
+			st.storedFloor = 0
+			wake(l.wakeRecorder)
+		}
+	}
+}
+
 // Settle records the receipts so far and the live floors immediately.
 func (l *Lane) Settle(ctx context.Context) error {
 	select {

@@ -51,7 +51,7 @@ func (l *Lane) Begin(s sdk.Stream, floor int64) {
 		return
 	}
 	st.dropped = false
-	st.frontier, st.storedFloor = max(st.frontier, floor), max(st.storedFloor, floor)
+	st.frontier, st.storedFloor = floor, floor // lower than before if raw has fallen back
 }
 
 // Advance moves raw's frontier for s. Call it after offering the batches below it.
