@@ -28,6 +28,9 @@ type assignments struct {
 	revokes []*revoke
 	gapped  []*stream
 
+	witnesses witnesses
+	receipts  uint64 // durable outcomes so far
+
 	droppedAt      time.Time // when an assignment last ended
 	endsReportedAt time.Time // when the source last said where streams end
 
@@ -55,7 +58,7 @@ func newAssignments(e *env, gate *ackgate.Gate, commits *committer, lanes laneCo
 	return &assignments{
 		env: e, assignmentHooks: hooks, gate: gate, commits: commits, lanes: lanes,
 		streams: map[sdk.Stream]*stream{}, byKey: map[sdk.Stream]*stream{}, byRun: map[uint64]*stream{}, lastRun: sinksession.RandomID(),
-		strays: map[sdk.Stream][]uint64{}, starting: make(chan struct{}, 1), acquired: newPastEpochs(),
+		strays: map[sdk.Stream][]uint64{}, starting: make(chan struct{}, 1), acquired: newPastEpochs(), witnesses: witnesses{},
 	}
 }
 

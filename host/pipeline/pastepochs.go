@@ -2,6 +2,7 @@ package pipeline
 
 import (
 	"hash/maphash"
+	"sync/atomic"
 
 	"github.com/twg-io/twg/sdk"
 )
@@ -15,13 +16,21 @@ const keptEpochs = 110_000
 type pastEpochs struct {
 	seed       maphash.Seed
 	newer, old map[uint64]sdk.Epoch
+	outdated   atomic.Bool
 }
 
 func newPastEpochs() *pastEpochs {
 	return &pastEpochs{seed: maphash.MakeSeed(), newer: map[uint64]sdk.Epoch{}}
 }
 
+// outdate is for a store that has fallen back, and may not know them. Unlike the other
+// methods it needs no turn.
+func (p *pastEpochs) outdate() { p.outdated.Store(true) }
+
 func (p *pastEpochs) get(s sdk.Stream) (sdk.Epoch, bool) {
+	if p.outdated.Swap(false) {
+		p.newer, p.old = map[uint64]sdk.Epoch{}, nil
+	}
 	key := maphash.Comparable(p.seed, s)
 	e, ok := p.newer[key]
 	if !ok {

@@ -11,6 +11,8 @@ import (
 func (a *assignments) noteDurable(o *sdk.Outcome) {
 	if st := a.byRun[o.Run]; st != nil {
 		st.held.AddHeld(coverage.Interval{From: o.From, Next: o.Next})
+		a.receipts++
+		st.lastReceipt = a.receipts
 	}
 }
 

@@ -44,6 +44,9 @@ func (a *assignments) finishRevoke(r *revoke) {
 	for _, st := range streams {
 		st.shelved = shelved
 	}
+	if a.cfg.storeManaged() && !a.cfg.deliversOnce() {
+		a.witnesses.add(streams)
+	}
 	a.drop(streams...)
 	a.wg.Go(func() { a.handBack(r) })
 }

@@ -20,7 +20,7 @@ type session struct {
 	charge                  func(*sdk.Batch) int64
 	wakeLoop                func()
 	wakeWriter, wakeFlusher chan struct{}
-	madeDurable             atomic.Bool
+	durables                atomic.Uint64 // receipts that made anything durable
 
 	mu      sync.Mutex
 	queue   []*sdk.Batch
@@ -39,7 +39,7 @@ func newSession(id uint64, stop <-chan struct{}, charge func(*sdk.Batch) int64, 
 
 func (s *session) noteReceipt(r sdk.Receipt) {
 	if slices.ContainsFunc(r.Outcomes, func(o sdk.Outcome) bool { return o.Kind == sdk.Durable }) {
-		s.madeDurable.Store(true)
+		s.durables.Add(1)
 	}
 }
 

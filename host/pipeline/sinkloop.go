@@ -19,7 +19,7 @@ func (p *Pipeline) runSink(ctx, end context.Context) {
 	loop.KeepOpen(ctx, func(id uint64) (bool, error) {
 		current = newSession(id, p.stopSink, p.health.budget.charge, p.box.nudge)
 		err := p.serveSession(ctx, end, current)
-		return current.madeDurable.Load(), err
+		return current.durables.Load() > 0, err
 	})
 }
 
@@ -34,14 +34,15 @@ func (p *Pipeline) serveSession(ctx, end context.Context, ses *session) error {
 	if err != nil {
 		return err
 	}
-	if err := p.assigned.verifyCoverage(ctx, p.stopSink); err != nil {
+	if err := p.verifyCoverage(ctx); err != nil {
 		p.closeWriter(end, w, err)
 		return err
 	}
 	p.box.post(func() { p.onSessionOpened(ses) })
 	return ses.Serve(ctx, func(cause error) { p.closeWriter(end, w, cause) },
 		func(ctx context.Context) { ses.write(ctx, w) },
-		func(ctx context.Context) { ses.flusher(ctx, w) })
+		func(ctx context.Context) { ses.flusher(ctx, w) },
+		func(ctx context.Context) { p.checkWhileIdle(ctx, ses) })
 }
 
 // closeWriter closes a stopped session gracefully, and aborts any other.
@@ -56,6 +57,7 @@ func (p *Pipeline) onSessionOpened(ses *session) {
 		p.health.writes.reset() // no write is coming that could show that the sink works
 	}
 	p.out.attach(ses)
+	p.secondaries.restateFloors()
 }
 
 // onSessionFailed handles a session that has ended or could not be opened.

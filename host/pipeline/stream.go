@@ -26,6 +26,8 @@ type stream struct {
 	held  coverage.Set // everything below began, and what was confirmed since
 	load  *flow.Stream // estimates how much its records expand
 
+	lastReceipt uint64 // the number, among all streams, of its latest durable outcome
+
 	// end is the latest end that the source reported. target is the first one, which
 	// defines "caught up". Both are -1 until then.
 	end, target int64

@@ -3,7 +3,8 @@ package pipeline
 import (
 	"cmp"
 	"context"
-	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/twg-io/twg/host/internal/sinksession"
 	"github.com/twg-io/twg/host/offsetstore"
@@ -13,100 +14,96 @@ import (
 
 // acknowledged is what the sink has confirmed of a run, and so should still hold.
 type acknowledged struct {
-	run    uint64
-	stream sdk.Stream
-	epoch  sdk.Epoch
-	held   []coverage.Interval
+	run     uint64
+	stream  sdk.Stream
+	epoch   sdk.Epoch
+	held    []coverage.Interval
+	receipt uint64 // see stream.lastReceipt
 }
 
-// verifyCoverage runs before a new session is sent anything. The store may have been
-// restored from a backup in the meantime, and its epochs need not reveal that.
-func (a *assignments) verifyCoverage(ctx context.Context, stop <-chan struct{}) error {
-	if a.store == nil {
-		return nil
-	}
-	runs, err := a.fetchAcknowledged(ctx, stop)
-	if err != nil || len(runs) == 0 {
-		return err
-	}
-	streams := make([]sdk.Stream, len(runs))
-	for i, r := range runs {
-		streams[i] = r.stream
-	}
-	sets, err := a.rawCoverage(ctx, streams)
-	if err != nil {
-		return err
-	}
-	return a.mendUncovered(ctx, runs, sets)
+func (st *stream) acknowledged() acknowledged {
+	return acknowledged{st.run, st.key, st.epoch, slices.Clone(st.held.Held()), st.lastReceipt}
 }
 
-func (a *assignments) mendUncovered(ctx context.Context, runs []acknowledged, sets map[sdk.Stream]*coverage.Set) error {
-	if a.cfg.deliversOnce() {
-		if err := a.voidUncovered(ctx, runs, sets); err == nil || sdk.KindOf(err) != sdk.KindFenced {
-			return err
-		}
-	}
-	a.box.post(func() { a.restartUncovered(runs, sets) })
-	return nil
+// comparison sets what the sink has confirmed beside what it holds now.
+type comparison struct {
+	running, revoked []acknowledged
+	stored           map[sdk.Stream]*coverage.Set
 }
 
-// voidUncovered lets the runs go on: a restart would bring nothing back, and lose what is in flight.
-func (a *assignments) voidUncovered(ctx context.Context, runs []acknowledged, sets map[sdk.Stream]*coverage.Set) error {
-	for _, r := range runs {
-		lost := r.lostBy(cmp.Or(sets[r.stream], &coverage.Set{}))
-		if len(lost) == 0 {
-			continue
-		}
-		a.postAlarm(offsetstore.Forgotten(r.stream, lost[0].From, lost[len(lost)-1].Next))
-		if err := a.store.Record(ctx, sdk.LaneRaw, []sdk.CoverageRecord{{Stream: r.stream, Epoch: r.epoch, Void: lost}}); err != nil {
-			return fmt.Errorf("record what the sink has lost: %w", err)
-		}
-	}
-	return nil
+func (c *comparison) all() []acknowledged { return slices.Concat(c.running, c.revoked) }
+
+func (c *comparison) agrees() bool { return len(c.uncovered(c.all())) == 0 }
+
+func (c *comparison) knows(s sdk.Stream) bool {
+	set := c.stored[s]
+	return set != nil && len(set.Held())+len(set.Voids()) > 0
 }
 
-func (r acknowledged) lostBy(set *coverage.Set) (lost []coverage.Void) {
+// uncovered returns those of runs that the store lacks something of.
+func (c *comparison) uncovered(runs []acknowledged) []acknowledged {
+	return slices.DeleteFunc(slices.Clone(runs), func(r acknowledged) bool { return len(c.lost(r)) == 0 })
+}
+
+func (c *comparison) lost(r acknowledged) (lost []coverage.Void) {
 	for _, i := range r.held {
-		lost = append(lost, offsetstore.GapVoids(set, i.From, i.Next)...)
+		lost = append(lost, offsetstore.GapVoids(cmp.Or(c.stored[r.stream], &coverage.Set{}), i.From, i.Next)...)
 	}
 	return lost
 }
 
-func (a *assignments) restartUncovered(runs []acknowledged, sets map[sdk.Stream]*coverage.Set) {
-	for _, r := range runs {
-		if st := a.byRun[r.run]; st != nil && !coversAll(sets[r.stream], r.held) {
-			a.log.Error("the sink no longer holds what it has acknowledged", "stream", r.stream.String())
-			st.forgetCut()
-			a.restart(st, true)
-		}
+// verifyCoverage runs before a new session is sent anything. The store may have been
+// restored from a backup in the meantime, and its epochs need not reveal that.
+func (p *Pipeline) verifyCoverage(ctx context.Context) error {
+	if p.store == nil {
+		return nil
 	}
+	c, err := p.compareCoverage(ctx)
+	if err != nil || c.agrees() {
+		return err
+	}
+	return p.mendUncovered(ctx, c)
+}
+
+// compareCoverage asks the store last, so that it must know of every receipt.
+func (p *Pipeline) compareCoverage(ctx context.Context) (*comparison, error) {
+	c, err := p.fetchAcknowledged(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if streams := streamsOf(c.all()); len(streams) > 0 {
+		c.stored, err = p.rawCoverage(ctx, streams)
+	}
+	return c, err
 }
 
 // fetchAcknowledged asks the loop what each run has had confirmed.
-func (a *assignments) fetchAcknowledged(ctx context.Context, stop <-chan struct{}) ([]acknowledged, error) {
-	reply := make(chan []acknowledged, 1)
-	a.box.post(func() {
-		var out []acknowledged
-		for run, st := range a.byRun {
-			out = append(out, acknowledged{run, st.key, st.epoch, st.held.Clone().Held()})
-		}
-		reply <- out
-	})
+func (p *Pipeline) fetchAcknowledged(ctx context.Context) (*comparison, error) {
+	reply := make(chan *comparison, 1)
+	p.box.post(func() { reply <- p.assigned.beginComparison() })
 	select {
-	case out := <-reply:
-		return out, nil
-	case <-stop:
+	case c := <-reply:
+		return c, nil
+	case <-p.stopSink:
 		return nil, sinksession.ErrStopped
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
 }
 
-func coversAll(set *coverage.Set, held []coverage.Interval) bool {
-	for _, i := range held {
-		if set == nil || !set.Covers(i) {
-			return false
-		}
+func (a *assignments) beginComparison() *comparison {
+	c := &comparison{revoked: slices.Collect(maps.Values(a.witnesses))}
+	for _, st := range a.byRun {
+		c.running = append(c.running, st.acknowledged())
 	}
-	return true
+	return c
+}
+
+// streamsOf names each stream once.
+func streamsOf(runs []acknowledged) []sdk.Stream {
+	streams := map[sdk.Stream]bool{}
+	for _, r := range runs {
+		streams[r.stream] = true
+	}
+	return slices.Collect(maps.Keys(streams))
 }

@@ -19,18 +19,26 @@ func (s *Server) Kill() {
 		return
 	default:
 	}
-	// A postmaster that stands still makes no further child.
-	s.proc.Signal(syscall.SIGSTOP)
-	children := childrenOf(s.proc.PID())
-	for _, pid := range children {
-		_ = syscall.Kill(pid, syscall.SIGKILL)
-	}
+	children := s.signalChildren(syscall.SIGKILL)
 	s.proc.Kill()
 	for _, pid := range children {
 		for !gone(pid) {
 			time.Sleep(5 * time.Millisecond)
 		}
 	}
+}
+
+// Freeze stops all of the cluster's processes, and leaves its connections open. Kill ends that.
+func (s *Server) Freeze() { s.signalChildren(syscall.SIGSTOP) }
+
+// signalChildren stops the postmaster first, so that it makes no further child.
+func (s *Server) signalChildren(sig syscall.Signal) []int {
+	s.proc.Signal(syscall.SIGSTOP)
+	children := childrenOf(s.proc.PID())
+	for _, pid := range children {
+		_ = syscall.Kill(pid, sig)
+	}
+	return children
 }
 
 // childrenOf lists a process's children.
