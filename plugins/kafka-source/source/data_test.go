@@ -220,6 +220,14 @@ func TestOpenTransaction(t *testing.T) {
 	if end := h.ends[h.assigned[0].Stream]; end != 1 || len(h.got()) != 1 {
 		t.Errorf("%d rows and an end of %d while the transaction is open, want 1 and 1", len(h.got()), end)
 	}
+	brief, said := newHost(t), new(linesOf)
+	brief.extraLog, brief.name = said, "brief"
+	set := b.settings("brief", "t")
+	set.Start = "latest"
+	brief.open(set).until("lag", func() bool { return len(brief.ends) == 1 })
+	if brief.close(); !said.has("open transaction at offset 1 of t/0") {
+		t.Error("a short run does not name the transaction")
+	}
 	h.untilWaiting("open transaction at offset 1 of t/0", "2 offsets")
 	if err := p.EndTransaction(ctx, kgo.TryCommit); err != nil {
 		t.Fatal(err)

@@ -35,6 +35,24 @@ func (r *reader) readEmpty(ctx context.Context, x *run, p *kmsg.FetchResponseTop
 	return part{}, false
 }
 
+func passedOver(runs []*run) (left []*run) {
+	for _, x := range runs {
+		if x.passedOver {
+			left = append(left, x)
+		}
+	}
+	return left
+}
+
+// fetchApart asks for runs without the broker's busy ones, since only an answer that is
+// empty as a whole proves anything. It returns when that may be done again, which
+// leaves the others nine tenths of the time.
+func (r *reader) fetchApart(ctx context.Context, broker int32, runs []*run, large int64) time.Time {
+	began := time.Now()
+	r.fetchOnce(ctx, broker, runs, large, 0)
+	return time.Now().Add(min(9*time.Since(began), forgetAfter/2))
+}
+
 // passTail forgets the epochs that were read if a later leader may have written what it
 // passes. The broker would otherwise find that the last of them ends early, as after a cut.
 func (r *reader) passTail(x *run, end int64) part {
@@ -56,6 +74,13 @@ func (r *reader) noteTransaction(x *run, p *kmsg.FetchResponseTopicPartition) {
 		reason: fmt.Sprintf("an open transaction at offset %d of %s holds back %d offsets until its producer ends it or it times out",
 			p.LastStableOffset, x.partition(), p.HighWatermark-x.next),
 	})
+}
+
+// logOpenTransactions is for a stop, which may come before transactionGrace has passed.
+func (r *reader) logOpenTransactions() {
+	if open := r.waits.ofKind(waitTransaction); len(open) > 0 {
+		r.log.Info("records are left for the next run", "reason", summarize(waitTransaction, open).Reason)
+	}
 }
 
 // emptyTail reports whether compaction has removed everything between a run's

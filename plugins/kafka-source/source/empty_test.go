@@ -64,6 +64,33 @@ func TestEmptyTail(t *testing.T) {
 	}
 }
 
+func TestEmptyTailBesideABusyPartition(t *testing.T) {
+	t.Parallel()
+	b := newBroker(t, kfake.NumBrokers(1))
+	b.create(2, "t", map[string]*string{"cleanup.policy": new("compact")})
+	b.ControlKey(int16(kmsg.Fetch), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		b.KeepControl()
+		req := r.(*kmsg.FetchRequest)
+		resp := emptyFetch(req, 10).(*kmsg.FetchResponse)
+		for i, asked := range req.Topics[0].Partitions {
+			if p := &resp.Topics[0].Partitions[i]; p.Partition == 1 {
+				p.HighWatermark, p.LastStableOffset = asked.FetchOffset+1, asked.FetchOffset+1
+				p.RecordBatches = sealed(kmsg.RecordBatch{FirstOffset: asked.FetchOffset, Magic: 2, NumRecords: 1, Records: (&kmsg.Record{Length: 6}).AppendTo(nil)})
+			}
+		}
+		return resp, nil, true
+	})
+	b.ControlKey(int16(kmsg.ListOffsets), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		b.KeepControl()
+		req := r.(*kmsg.ListOffsetsRequest)
+		offset, special := map[int64]int64{atEarliestLocal: 0, atMaxTimestamp: -1}[req.Topics[0].Partitions[0].Timestamp]
+		return localOffset(req, offset, 0), nil, special
+	})
+	h := newHost(t).open(b.settings("g", "t"))
+	h.untilRows(1)
+	h.untilAt("t", 0, 10)
+}
+
 // A broker would take a position behind the end of the last epoch that was read for a truncation.
 func TestEmptyTailOfALaterLeader(t *testing.T) {
 	t.Parallel()

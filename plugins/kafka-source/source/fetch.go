@@ -36,13 +36,17 @@ type part struct {
 // fetch is under way while the last one is being sent.
 func (r *reader) fetchFrom(ctx context.Context, broker int32) {
 	next := outlook{large: int64(r.set.FetchMaxBytes)} // the first response may be anything
+	var apartAt time.Time
 	for ctx.Err() == nil {
 		runs := r.nextRuns(ctx, broker)
 		if runs == nil {
 			return
 		}
 		paced := time.Now().Add(r.set.pace(len(runs)))
-		next = r.fetchOnce(ctx, broker, runs, next.large)
+		next = r.fetchOnce(ctx, broker, runs, next.large, r.set.FetchMaxWait)
+		if left := passedOver(runs); len(left) > 0 && time.Now().After(apartAt) {
+			apartAt = r.fetchApart(ctx, broker, left, next.large)
+		}
 		r.expireRoutes(runs)
 		r.table.release(runs)
 		r.rest(ctx, broker, next, paced)
@@ -52,8 +56,7 @@ func (r *reader) fetchFrom(ctx context.Context, broker int32) {
 // fetchOnce fetches and hands over. A broker sends its first batch whole, whatever was
 // asked for. Requests that expect such a large response take turns, and are answered
 // at once so that a quiet broker cannot keep its turn.
-func (r *reader) fetchOnce(ctx context.Context, broker int32, runs []*run, large int64) outlook {
-	wait := r.set.FetchMaxWait
+func (r *reader) fetchOnce(ctx context.Context, broker int32, runs []*run, large int64, wait time.Duration) outlook {
 	if slices.ContainsFunc(runs, (*run).awaitsLeader) {
 		wait = 0
 	}
@@ -146,7 +149,7 @@ func (r *reader) fetchRequest(runs []*run, bytes int64) *kmsg.FetchRequest {
 		if l, ok := r.cluster.leader(x); ok {
 			p.CurrentLeaderEpoch = l.epoch
 		}
-		x.askedEpoch = p.CurrentLeaderEpoch
+		x.askedEpoch, x.passedOver = p.CurrentLeaderEpoch, false
 		p.FetchOffset = x.fetchOffset()
 		p.LastFetchedEpoch = x.epochs.last()
 		p.PartitionMaxBytes = int32(min(bytes, int64(r.set.PartitionMaxBytes)))

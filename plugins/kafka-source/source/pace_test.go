@@ -77,7 +77,7 @@ func (b *broker) tellsWhetherThereIsMore() {
 	r.set.FetchMaxBytes, r.events, r.chunks = minFetch, &rowLog{}, make(chan chunk, 4)
 	var got []bool
 	for range 4 {
-		got = append(got, r.fetchOnce(b.t.Context(), r.cluster.brokerIDs()[0], runs, 0).more)
+		got = append(got, r.fetchOnce(b.t.Context(), r.cluster.brokerIDs()[0], runs, 0, r.set.FetchMaxWait).more)
 	}
 	if want := []bool{true, true, false, false}; !slices.Equal(got, want) {
 		b.t.Errorf("more after each response: %v, want %v", got, want)

@@ -166,6 +166,7 @@ func (r *reader) Close(ctx context.Context) error {
 		r.cancel()
 		r.halting.Do(func() {}) // what fails from here on is of no interest
 		r.wg.Wait()
+		r.logOpenTransactions()
 		if r.connected.Load() {
 			r.disconnect(ctx)
 		}

@@ -108,6 +108,7 @@ func (r *reader) readPartition(ctx context.Context, x *run, p *kmsg.FetchRespons
 		if total == 0 || p.LastStableOffset <= x.next { // else it only had no room
 			r.waits.end(x.subject(waitFetch))
 		}
+		x.passedOver = total > 0 && !crowded && p.LastStableOffset > x.next
 		return r.readEmpty(ctx, x, p, total == 0)
 	}
 	return part{}, false

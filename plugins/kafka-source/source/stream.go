@@ -71,6 +71,8 @@ type run struct {
 	// refusedSince, also the holder's, is since when every answer has called next out of range.
 	refusedSince time.Time
 	back         lookBack
+	// passedOver: the last response had nothing of its backlog, but records of runs asked for after it.
+	passedOver bool
 	// unproven: the host must not be told yet that the run has nothing to read.
 	unproven bool
 	// retryAt keeps the run from being fetched after an error. Otherwise it is when

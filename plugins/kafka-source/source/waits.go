@@ -87,6 +87,18 @@ func (ws *waits) has(s subject) bool {
 	return ok
 }
 
+// ofKind includes the waits that are too young to be told.
+func (ws *waits) ofKind(kind string) (list []wait) {
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	for s, w := range ws.all {
+		if s.kind == kind {
+			list = append(list, w)
+		}
+	}
+	return list
+}
+
 // byKind drops the waits that are over and returns those worth telling.
 func (ws *waits) byKind() map[string][]wait {
 	ws.mu.Lock()
