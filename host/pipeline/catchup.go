@@ -36,7 +36,7 @@ func (p *Pipeline) allReceived() bool {
 
 // caughtUp reports whether every stream is durable and committed up to its target.
 func (p *Pipeline) caughtUp() bool {
-	return p.allReceived() && !p.commits.busy && p.assigned.targetsCommitted()
+	return p.allReceived() && p.assigned.targetsCommitted()
 }
 
 func (p *Pipeline) catchUpSecondaries(ctx context.Context) error {

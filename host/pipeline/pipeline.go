@@ -129,8 +129,8 @@ func (p *Pipeline) advance() {
 	p.extendDrain()
 	p.out.resumeIfDue()
 	p.flushIfDue()
+	p.assigned.finishRevokes() // before the next commit: under traffic there is no other moment without one
 	p.commitIfDue()
-	p.assigned.finishRevokes()
 	p.assigned.resumeAfterGaps()
 	p.checkHealth()
 	p.health.grantCredit(p.in.current(), p.out.hasBacklog())

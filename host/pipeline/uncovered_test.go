@@ -91,7 +91,6 @@ func TestAForgottenLatestStartHalts(t *testing.T) {
 		topic, sink := newTopic(1, 30), &fakeSink{store: newStore()}
 		topic.initial = sdk.StartLatest
 		cfg := storeConfig(topic, sink)
-		cfg.UntilCaughtUp = false
 		time.AfterFunc(time.Second, sink.store.standby())
 		if err := runFor(t, cfg, time.Minute); !errors.Is(err, errFellBack) || !strings.Contains(err.Error(), "is skipped") {
 			t.Errorf("ended with %v", err)
