@@ -39,17 +39,20 @@ func (l *Lane) recordLoop(ctx context.Context) {
 	}
 }
 
-// Restate has the live floors of the running streams recorded again. A store that was away
-// may have lost them, and an idle stream's tail would then never be rebuilt.
-func (l *Lane) Restate() {
+// Restate has the live floor of s recorded again if the store's, stored, has fallen back.
+// If the lane has forgotten s, nothing of it is in flight, and the floor rises to end.
+func (l *Lane) Restate(s sdk.Stream, stored, end int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for _, st := range l.streams {
-		if st.running {
-			st.storedFloor = 0
-			wake(l.wakeRecorder)
-		}
+	switch st := l.streams[s]; {
+	case st != nil && stored < st.storedFloor:
+		st.storedFloor = stored
+	case st == nil && stored < end:
+		l.streams[s] = &stream{frontier: end, storedFloor: stored}
+	default:
+		return
 	}
+	wake(l.wakeRecorder)
 }
 
 // Settle records the receipts so far and the live floors immediately.

@@ -16,6 +16,15 @@ type ingestStore struct {
 	noWindows
 }
 
+func (s ingestStore) Floors(_ context.Context, lane string, streams []sdk.Stream) (out []sdk.Floors, _ error) {
+	s.store.mu.Lock()
+	defer s.store.mu.Unlock()
+	for _, k := range streams {
+		out = append(out, sdk.Floors{Stream: k, Live: s.store.ledger.Account(ledger.Key{Lane: lane, Stream: k}).Floor})
+	}
+	return out, nil
+}
+
 type noWindows struct{ sdk.RecoveryStore }
 
 // Under granularity batch, a stream's frontier waits for the other streams of its

@@ -9,6 +9,8 @@ type inbound struct {
 	next   *source // waits to be attached
 	topics topics
 
+	toReopen *source // see reopenIfDue
+
 	restarts     int
 	err          error     // why the last source ended, until a new one is seen to work
 	failingSince time.Time // the first failure since a source last worked
@@ -18,8 +20,10 @@ type inbound struct {
 // current returns the source whose events count, or nil.
 func (in *inbound) current() *source { return in.src }
 
+func (in *inbound) reopening() bool { return in.toReopen != nil }
+
 func (in *inbound) attachNext() {
-	in.src, in.next, in.topics = in.next, nil, topics{}
+	in.src, in.next, in.toReopen, in.topics = in.next, nil, nil, topics{}
 	close(in.src.attached)
 }
 

@@ -51,12 +51,6 @@ func (sec *secondaries) beginStream(s sdk.Stream, position int64) {
 	}
 }
 
-func (sec *secondaries) restateFloors() {
-	for _, l := range sec.lanes {
-		l.Restate()
-	}
-}
-
 func (sec *secondaries) dropStreams(streams []sdk.Stream) {
 	for _, l := range sec.lanes {
 		l.Drop(streams...)

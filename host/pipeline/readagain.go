@@ -25,20 +25,35 @@ func (e *env) anyFenced(ctx context.Context, runs []acknowledged) (bool, error) 
 	return err != nil, nil
 }
 
-// readAgain is for a source whose positions only the store keeps. It stays open if that
-// will do, because it may have the last handle of a deleted file.
+// readAgain is for a source whose positions only the store keeps.
 func (p *Pipeline) readAgain(c *comparison, fenced bool) {
 	if err := p.assigned.checkStartsKept(c); err != nil {
 		p.assigned.dropAll()
 		p.halt(err)
 		return
 	}
-	lacking := c.uncovered(c.all())
+	p.noteRevokedLoss(c)
 	p.assigned.acquired.outdate()
-	if fenced || slices.ContainsFunc(lacking, func(r acknowledged) bool { return !p.assigned.stays(r.run) }) {
-		p.startOver(streamsOf(lacking))
+	if fenced {
+		p.assigned.restartAll()
 	} else {
 		p.assigned.restartUncovered(c)
+	}
+}
+
+// restartAll gives new epochs to the streams that run or are being started.
+func (a *assignments) restartAll() {
+	var streams []*stream
+	for _, st := range a.streams {
+		if st.run != 0 {
+			st.forgetCut()
+		}
+		if st.run != 0 || st.starter != nil {
+			streams = append(streams, st)
+		}
+	}
+	if a.endRuns(streams...); len(streams) > 0 {
+		a.start(a.source(), streams, false)
 	}
 }
 
@@ -58,15 +73,33 @@ func (a *assignments) stays(run uint64) bool {
 	return a.isRunning(run) && !slices.ContainsFunc(a.revokes, func(r *revoke) bool { return slices.Contains(r.runs, run) })
 }
 
-// startOver does what a restart of the host would: a new source assigns all that it has.
-func (p *Pipeline) startOver(lacking []sdk.Stream) {
-	p.alarm(errFellBack.Error() + ": it was restored, or has failed over to a standby that lagged. What the source still has is read again, and the rest is lost")
-	for _, s := range lacking {
+// noteRevokedLoss plans to reopen the source if the store lacks something of streams that
+// it has revoked. Nothing else makes it assign them again.
+func (p *Pipeline) noteRevokedLoss(c *comparison) {
+	lacking := slices.DeleteFunc(c.uncovered(c.all()), func(r acknowledged) bool { return p.assigned.stays(r.run) })
+	if len(lacking) == 0 {
+		return
+	}
+	p.alarm("the sink has lost records of streams that are no longer read: it was restored, or has failed over to a standby that lagged. " +
+		"Once the others have caught up, the source is opened again; what it does not find then is lost")
+	for _, s := range streamsOf(lacking) {
 		p.log.Error(errFellBack.Error(), "stream", s.String())
 	}
 	clear(p.assigned.witnesses)
-	if src := p.in.current(); src != nil {
+	p.in.toReopen = p.in.current()
+	for _, st := range p.assigned.streams {
+		st.target = max(st.target, st.end)
+	}
+}
+
+// reopenIfDue waits for the running streams, because the source may have the last handle of a deleted file.
+func (p *Pipeline) reopenIfDue() {
+	src := p.in.current()
+	if src == nil || src != p.in.toReopen || p.leaving() {
+		return
+	}
+	if p.assigned.targetsReceived() && p.assigned.targetsCommitted() && p.in.topics.pending() == "" {
 		src.fail(errFellBack)
-		p.onSourceFailed(src, errFellBack, time.Now()) // at once, or the session would be sent batches with lost epochs
+		p.onSourceFailed(src, errFellBack, time.Now())
 	}
 }

@@ -57,7 +57,6 @@ func (p *Pipeline) onSessionOpened(ses *session) {
 		p.health.writes.reset() // no write is coming that could show that the sink works
 	}
 	p.out.attach(ses)
-	p.secondaries.restateFloors()
 }
 
 // onSessionFailed handles a session that has ended or could not be opened.

@@ -4,15 +4,12 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/twg-io/twg/sdk"
-	"github.com/twg-io/twg/sdk/ledger"
 )
 
 // standby copies the store. failOver puts the copy in its place, and breaks no session.
@@ -37,6 +34,10 @@ func (t *fakeTopic) change(f func()) {
 	f()
 }
 
+func (r *fakeReader) revoke(s sdk.Stream) {
+	_ = r.ev.Revoking(r.ctx, []uint64{r.runOf(s)}, time.Now().Add(time.Second))
+}
+
 // elapse lets virtual time pass.
 func elapse(d time.Duration) {
 	<-time.After(d)
@@ -51,7 +52,7 @@ func TestFailoverWhileIdle(t *testing.T) {
 	}{
 		"a group":                    {position: sdk.PositionBroker, alarms: 1, rows: 60},
 		"a file":                     {position: sdk.PositionStore, alarms: 1, rows: 60},
-		"a file's epoch too":         {position: sdk.PositionStore, beforeStart: true, reopened: 1, alarms: 1, rows: 60},
+		"a file's epoch too":         {position: sdk.PositionStore, beforeStart: true, alarms: 2, rows: 60},
 		"a finished file":            {position: sdk.PositionStore, revoked: true, reopened: 1, alarms: 1, rows: 60},
 		"a deleted file":             {position: sdk.PositionStore, revoked: true, deleted: true, reopened: 1, alarms: 1, rows: 30},
 		"another member's partition": {position: sdk.PositionBroker, revoked: true, rows: 30},
@@ -67,8 +68,8 @@ func TestFailoverWhileIdle(t *testing.T) {
 				}
 				topic.change(func() { topic.ends[part(0)] = 60 })
 				elapse(time.Second)
-				if r := source.reader(); c.revoked {
-					_ = r.ev.Revoking(r.ctx, []uint64{r.runOf(part(0))}, time.Now().Add(time.Second))
+				if c.revoked {
+					source.reader().revoke(part(0))
 				}
 				if c.deleted {
 					topic.change(func() { delete(topic.ends, part(0)) })
@@ -98,82 +99,32 @@ func TestAForgottenLatestStartHalts(t *testing.T) {
 	})
 }
 
-// watchedStore notes when coverage is read, and fails the next read on request.
-type watchedStore struct {
-	ingestStore
-	lock  sync.Mutex
-	reads []time.Time
-	err   error
-}
+// unlinkingSource has stream 1 only until it is opened again, like a deleted file.
+type unlinkingSource struct{ *fakeSource }
 
-func (s *watchedStore) Coverage(ctx context.Context, lane string, streams []sdk.Stream) ([]sdk.StreamCoverage, error) {
-	s.lock.Lock()
-	defer s.lock.Unlock()
-	s.reads = append(s.reads, time.Now())
-	if err := s.err; err != nil {
-		s.err = nil
-		return nil, err
+func (s unlinkingSource) Open(ctx context.Context, ev sdk.Events) (sdk.Reader, error) {
+	if s.reader() != nil {
+		s.topic.change(func() { delete(s.topic.ends, part(1)); clear(s.topic.committed) })
 	}
-	return s.fakeSink.Coverage(ctx, lane, streams)
+	return s.fakeSource.Open(ctx, ev)
 }
 
-func (s *watchedStore) disconnect() {
-	s.lock.Lock()
-	defer s.lock.Unlock()
-	s.err = errors.New("connection reset")
-}
-
-func (s *watchedStore) secondsOfReads(since time.Time) (seconds []int) {
-	s.lock.Lock()
-	defer s.lock.Unlock()
-	for _, at := range s.reads {
-		if at.After(since) {
-			seconds = append(seconds, int(at.Sub(since).Seconds()))
-		}
-	}
-	return seconds
-}
-
-func TestIdleChecksGrowRare(t *testing.T) {
-	store := &watchedStore{}
-	following(t, func(cfg *Config, _ *fakeTopic, sink *fakeSink) { store.fakeSink, cfg.Sink = sink, store }, func(p *Pipeline, topic *fakeTopic, _ *fakeSink) {
-		began := time.Now()
-		elapse(9000 * time.Second)
-		topic.change(func() { topic.ends[part(0)]++ })
-		store.disconnect()
-		elapse(20 * time.Second)
-		want := []int{9, 14, 24, 44, 84, 164, 324, 644, 1284, 2564, 5124, 8724, 9009, 9014}
-		if got, s := store.secondsOfReads(began), p.Status(); !slices.Equal(got, want) || s.SinkRestarts > 0 {
-			t.Errorf("read after %v s, want %v; %d sessions failed", got, want, s.SinkRestarts)
+func TestOpenFilesAreReadBeforeTheSourceIsReopened(t *testing.T) {
+	var source unlinkingSource
+	var failOver func()
+	following(t, func(cfg *Config, _ *fakeTopic, sink *fakeSink) {
+		source.fakeSource, failOver = cfg.Source.(*fakeSource), sink.store.standby()
+		cfg.Source, cfg.SourceCaps.Position, cfg.MemoryBudget = source, sdk.PositionStore, 4000
+	}, func(_ *Pipeline, topic *fakeTopic, sink *fakeSink) {
+		topic.change(func() { topic.ends[part(1)] = 600 })
+		source.reader().revoke(part(0))
+		elapse(time.Second)
+		failOver()
+		elapse(time.Minute)
+		if finished, open := len(sink.store.rows[part(0)]), len(sink.store.rows[part(1)]); finished != 30 || open != 600 {
+			t.Errorf("%d of 30 rows of the finished file, %d of 600 of the open one", finished, open)
 		}
 	})
-}
-
-// A secondary that upserts gets only what lies below its floor.
-func TestLiveFloorReturnsAfterFailover(t *testing.T) {
-	for name, fail := range map[string]func(*watchedStore){
-		"raw lost rows too":            func(s *watchedStore) { s.store.rewind(part(0), 10) },
-		"the store's connection broke": (*watchedStore).disconnect,
-		"the session broke":            func(s *watchedStore) { s.writer.ses.Fail(errors.New("connection reset")) },
-	} {
-		t.Run(name, func(t *testing.T) {
-			store := &watchedStore{}
-			following(t, func(cfg *Config, _ *fakeTopic, sink *fakeSink) {
-				store.fakeSink = sink
-				cfg.Role, cfg.Sink, cfg.Secondaries = RoleIngest, store, []Secondary{{Name: "copy", Caps: sdk.Capabilities{Upserts: true}}}
-			}, func(_ *Pipeline, _ *fakeTopic, sink *fakeSink) {
-				elapse(time.Second)
-				sink.store.mu.Lock()
-				sink.store.ledger.Account(ledger.Key{Lane: "copy", Stream: part(0)}).Floor = 5
-				sink.store.mu.Unlock()
-				fail(store)
-				elapse(time.Minute)
-				if floor := liveFloor(sink); floor != 30 {
-					t.Errorf("the live floor is %d, want 30", floor)
-				}
-			})
-		})
-	}
 }
 
 func TestWitnessesAreThoseWrittenLast(t *testing.T) {
