@@ -19,12 +19,16 @@ func (p *Pipeline) checkRefused() error {
 // stopIfCaughtUp implements UntilCaughtUp. A topic that will soon be readable is
 // waited for. An absent one fails the run, but only after the rest is done.
 func (p *Pipeline) stopIfCaughtUp() {
-	if !p.cfg.UntilCaughtUp || p.leaving() || p.in.reopening() || !p.caughtUp() {
+	if !p.cfg.UntilCaughtUp || p.leaving() || !p.caughtUp() {
 		return
 	}
-	if done, err := p.in.topics.doneWaiting(p.log); done && err != nil {
+	switch done, err := p.in.topics.doneWaiting(p.log); {
+	case !done:
+	case err != nil:
 		p.stop(err)
-	} else if done {
+	case p.in.readAgain:
+		p.reopenSource()
+	default:
 		p.requestStop()
 	}
 }

@@ -338,5 +338,9 @@ type recoverable struct {
 	notAsked
 }
 
+func (recoverable) Floors(context.Context, string, []sdk.Stream) ([]sdk.Floors, error) {
+	return nil, nil
+}
+
 type notAsked struct{ nobody }
 type nobody struct{ sdk.RecoveryStore }

@@ -9,7 +9,7 @@ type inbound struct {
 	next   *source // waits to be attached
 	topics topics
 
-	toReopen *source // see reopenIfDue
+	readAgain bool // catching up takes another source; see noteRevokedLoss
 
 	restarts     int
 	err          error     // why the last source ended, until a new one is seen to work
@@ -20,10 +20,8 @@ type inbound struct {
 // current returns the source whose events count, or nil.
 func (in *inbound) current() *source { return in.src }
 
-func (in *inbound) reopening() bool { return in.toReopen != nil }
-
 func (in *inbound) attachNext() {
-	in.src, in.next, in.toReopen, in.topics = in.next, nil, nil, topics{}
+	in.src, in.next, in.readAgain, in.topics = in.next, nil, false, topics{}
 	close(in.src.attached)
 }
 

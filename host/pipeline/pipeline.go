@@ -135,7 +135,6 @@ func (p *Pipeline) advance() {
 	p.checkHealth()
 	p.health.grantCredit(p.in.current(), p.out.hasBacklog())
 	p.secondaries.throttle.update(p.assigned.progress, p.health.strained)
-	p.reopenIfDue()
 	p.stopIfCaughtUp()
 }
 

@@ -73,32 +73,26 @@ func (a *assignments) stays(run uint64) bool {
 	return a.isRunning(run) && !slices.ContainsFunc(a.revokes, func(r *revoke) bool { return slices.Contains(r.runs, run) })
 }
 
-// noteRevokedLoss plans to reopen the source if the store lacks something of streams that
-// it has revoked. Nothing else makes it assign them again.
+// noteRevokedLoss is for streams that only a new source would assign again. The current
+// one stays open as long as it reads: it may have the last handle of a deleted file.
 func (p *Pipeline) noteRevokedLoss(c *comparison) {
 	lacking := slices.DeleteFunc(c.uncovered(c.all()), func(r acknowledged) bool { return p.assigned.stays(r.run) })
 	if len(lacking) == 0 {
 		return
 	}
-	p.alarm("the sink has lost records of streams that are no longer read: it was restored, or has failed over to a standby that lagged. " +
-		"Once the others have caught up, the source is opened again; what it does not find then is lost")
+	next := "Restart twg to read what the source still has of them"
+	if p.cfg.UntilCaughtUp {
+		next, p.in.readAgain = "What the source still has of them is read at the end", true
+	}
+	p.alarm("the sink has lost records of streams that are no longer read: it was restored, or has failed over to a standby that lagged. " + next)
 	for _, s := range streamsOf(lacking) {
 		p.log.Error(errFellBack.Error(), "stream", s.String())
 	}
 	clear(p.assigned.witnesses)
-	p.in.toReopen = p.in.current()
-	for _, st := range p.assigned.streams {
-		st.target = max(st.target, st.end)
-	}
 }
 
-// reopenIfDue waits for the running streams, because the source may have the last handle of a deleted file.
-func (p *Pipeline) reopenIfDue() {
-	src := p.in.current()
-	if src == nil || src != p.in.toReopen || p.leaving() {
-		return
-	}
-	if p.assigned.targetsReceived() && p.assigned.targetsCommitted() && p.in.topics.pending() == "" {
+func (p *Pipeline) reopenSource() {
+	if src := p.in.current(); src != nil {
 		src.fail(errFellBack)
 		p.onSourceFailed(src, errFellBack, time.Now())
 	}

@@ -34,7 +34,7 @@ func (a *assignments) newRun() uint64 {
 
 // beginRun registers a new run of st with the gate and returns its start position.
 func (a *assignments) beginRun(st *stream, name sdk.Stream, position int64, epoch sdk.Epoch) (ackgate.Committable, error) {
-	st.run, st.began, st.epoch = a.newRun(), position, epoch
+	st.run, st.began, st.epoch, st.ended = a.newRun(), position, epoch, false
 	committed := st.committed()
 	if st.successor != (sdk.Stream{}) {
 		committed = sdk.NoPosition // whatever the server holds is the predecessor's

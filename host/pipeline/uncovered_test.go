@@ -46,15 +46,14 @@ func elapse(d time.Duration) {
 
 func TestFailoverWhileIdle(t *testing.T) {
 	for name, c := range map[string]struct {
-		position                      sdk.PositionRegime
-		beforeStart, revoked, deleted bool
-		reopened, alarms, rows        int
+		position             sdk.PositionRegime
+		beforeStart, revoked bool
+		alarms, rows         int
 	}{
 		"a group":                    {position: sdk.PositionBroker, alarms: 1, rows: 60},
 		"a file":                     {position: sdk.PositionStore, alarms: 1, rows: 60},
 		"a file's epoch too":         {position: sdk.PositionStore, beforeStart: true, alarms: 2, rows: 60},
-		"a finished file":            {position: sdk.PositionStore, revoked: true, reopened: 1, alarms: 1, rows: 60},
-		"a deleted file":             {position: sdk.PositionStore, revoked: true, deleted: true, reopened: 1, alarms: 1, rows: 30},
+		"a finished file":            {position: sdk.PositionStore, revoked: true, alarms: 1, rows: 30},
 		"another member's partition": {position: sdk.PositionBroker, revoked: true, rows: 30},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -71,15 +70,9 @@ func TestFailoverWhileIdle(t *testing.T) {
 				if c.revoked {
 					source.reader().revoke(part(0))
 				}
-				if c.deleted {
-					topic.change(func() { delete(topic.ends, part(0)) })
-				}
-				if c.position == sdk.PositionStore {
-					topic.change(func() { clear(topic.committed) })
-				}
 				failOver()
 				elapse(time.Minute)
-				if s, rows := p.Status(), len(sink.store.rows[part(0)]); rows != c.rows || s.Alarms != c.alarms || s.SourceRestarts != c.reopened {
+				if s, rows := p.Status(), len(sink.store.rows[part(0)]); rows != c.rows || s.Alarms != c.alarms || s.SourceRestarts > 0 {
 					t.Errorf("%d rows, %d alarms, the source reopened %d times; want %+v", rows, s.Alarms, s.SourceRestarts, c)
 				}
 			})
@@ -106,23 +99,37 @@ func (s unlinkingSource) Open(ctx context.Context, ev sdk.Events) (sdk.Reader, e
 	if s.reader() != nil {
 		s.topic.change(func() { delete(s.topic.ends, part(1)); clear(s.topic.committed) })
 	}
-	return s.fakeSource.Open(ctx, ev)
+	return s.fakeSource.Open(ctx, slowEvents{ev})
 }
 
-func TestOpenFilesAreReadBeforeTheSourceIsReopened(t *testing.T) {
-	var source unlinkingSource
-	var failOver func()
-	following(t, func(cfg *Config, _ *fakeTopic, sink *fakeSink) {
-		source.fakeSource, failOver = cfg.Source.(*fakeSource), sink.store.standby()
-		cfg.Source, cfg.SourceCaps.Position, cfg.MemoryBudget = source, sdk.PositionStore, 4000
-	}, func(_ *Pipeline, topic *fakeTopic, sink *fakeSink) {
-		topic.change(func() { topic.ends[part(1)] = 600 })
-		source.reader().revoke(part(0))
-		elapse(time.Second)
-		failOver()
-		elapse(time.Minute)
-		if finished, open := len(sink.store.rows[part(0)]), len(sink.store.rows[part(1)]); finished != 30 || open != 600 {
-			t.Errorf("%d of 30 rows of the finished file, %d of 600 of the open one", finished, open)
+// slowEvents lets the host act between two batches.
+type slowEvents struct{ sdk.Events }
+
+func (e slowEvents) Batch(ctx context.Context, b *sdk.Batch) error {
+	pause(ctx, time.Millisecond)
+	return e.Events.Batch(ctx, b)
+}
+
+// The failover meets the last write of a file that has ended, after another was revoked.
+func TestCatchingUpIncludesWhatAFailoverLost(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		topic, sink := newTopic(2, 30), &fakeSink{store: newStore()}
+		topic.ends[part(1)] = 600
+		cfg, failOver, began := storeConfig(topic, sink), sink.store.standby(), time.Now()
+		source := unlinkingSource{cfg.Source.(*fakeSource)}
+		cfg.Source = source
+		sink.script = func(_ *fakeWriter, b *sdk.Batch) bool {
+			return b.Spans[0].Next == 600 && time.Since(began) < time.Second
+		}
+		time.AfterFunc(time.Second, func() {
+			r := source.reader()
+			r.revoke(part(0))
+			r.ev.Ended([]uint64{r.runOf(part(1))})
+			failOver()
+		})
+		_, err := run(t, cfg)
+		if revoked, ended := len(sink.store.rows[part(0)]), len(sink.store.rows[part(1)]); err != nil || revoked != 30 || ended != 600 {
+			t.Errorf("%d of 30 rows of the revoked file, %d of 600 of the other: %v", revoked, ended, err)
 		}
 	})
 }
@@ -138,4 +145,17 @@ func TestWitnessesAreThoseWrittenLast(t *testing.T) {
 			t.Fatalf("%d witnesses; has stream %d: %t", len(w), i, ok)
 		}
 	}
+}
+
+func TestAStreamThatLostOnlyItsEpochGoesOn(t *testing.T) {
+	var failOver func()
+	following(t, func(cfg *Config, topic *fakeTopic, sink *fakeSink) {
+		cfg.SourceCaps.Position, topic.ends[part(1)], failOver = sdk.PositionStore, 0, sink.store.standby()
+	}, func(_ *Pipeline, topic *fakeTopic, sink *fakeSink) {
+		failOver()
+		elapse(time.Minute)
+		topic.change(func() { topic.ends[part(1)] = 30 })
+		elapse(time.Minute)
+		wantAll(t, topic, sink.store)
+	})
 }

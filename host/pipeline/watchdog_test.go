@@ -215,9 +215,6 @@ func (w deafWriter) Close(ctx context.Context) error {
 type emptyRaw struct{ recoverable }
 
 func (emptyRaw) Streams(context.Context) ([]sdk.Stream, error) { return nil, nil }
-func (emptyRaw) Floors(context.Context, string, []sdk.Stream) ([]sdk.Floors, error) {
-	return nil, nil
-}
 func (emptyRaw) PlanWindows(context.Context, string, []sdk.RecoveryWindow) ([]sdk.RecoveryWindow, error) {
 	return nil, nil
 }
