@@ -93,6 +93,7 @@ func (t *table) passesOver(ctx context.Context, tn *turn) (over bool, err error)
 		a := l.ancestorOf(tn.file)
 		as := l.readAs(*a)
 		over, a.passed = as != tn.file, as == nil
+		tn.file.last = tn.file.last || over
 		return true
 	})
 	return over, err

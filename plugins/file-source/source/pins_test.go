@@ -75,6 +75,7 @@ func TestRotationsFoundAtAStartOutlastTheirCompression(t *testing.T) {
 				compress(t, dir, "a.log.1")
 				h.grant(1 << 40)
 				h.has(l.lines...)
+				elapse(10 * time.Second) // until they are quiet
 				if open := openBelow(dir); open != min(c.pins, 1) || contains(h.said(), "WARN") {
 					t.Errorf("%d files are open:\n%s", open, h.said())
 				}

@@ -143,9 +143,16 @@ func (s *scanner) keepOpen(l *lineage) {
 		for _, f := range a.streams() {
 			if f.rotatedOf == l {
 				s.pins.keepIfSpare(f)
+				f.last, f.final = !s.mayGrow(a, f), f.final || s.quiet(a.mtime)
 			}
 		}
 	}
+}
+
+// mayGrow reports whether f can and should be followed until it is quiet, as its writer may
+// not have noticed the rotation yet. Nobody writes to a copy.
+func (s *scanner) mayGrow(a ancestor, f *file) bool {
+	return f.pin != nil && f == a.file && !a.copied && !s.quiet(a.mtime)
 }
 
 // rotatedFile is nil for a rotation that cannot be resumed.

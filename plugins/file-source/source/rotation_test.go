@@ -127,6 +127,39 @@ func TestRotatedWhileNotRunning(t *testing.T) {
 	}
 }
 
+func TestRotationThatGrowsAfterARestart(t *testing.T) {
+	scene(t, "its writer has not reopened the log", func(t *testing.T, h *host, dir string) {
+		path := put(t, dir, "a.log", "one\n")
+		h.open(dir, logs).has("one")
+		h.close()
+		must(t, os.Rename(path, path+".1"))
+		add(t, path+".1", "two\n")
+		put(t, dir, "a.log", "new\n")
+		h.open(dir, logs).has("one", "two", "new")
+		add(t, path+".1", "late\nunended")
+		elapse(15 * time.Second)
+		h.has("one", "two", "new", "late", "unended")
+		if open := openBelow(dir); open != 1 || len(h.runs) != 1 {
+			t.Errorf("%d files are open, and %d streams", open, len(h.runs))
+		}
+	})
+}
+
+func TestUnendedLineOfAnOldRotation(t *testing.T) {
+	scene(t, "it is delivered once", func(t *testing.T, h *host, dir string) {
+		path := put(t, dir, "a.log", "one\nunended")
+		h.open(dir, logs).has("one")
+		must(t, os.Chtimes(path, time.Time{}, time.Now().Add(-time.Hour)))
+		h.close()
+		must(t, os.Rename(path, path+".1"))
+		put(t, dir, "a.log", "new\n")
+		for range 2 {
+			h.open(dir, logs).has("one", "unended", "new")
+			h.close()
+		}
+	})
+}
+
 func TestRotatedWhileNotRunningAndCreatedLater(t *testing.T) {
 	scene(t, "nocreate", func(t *testing.T, h *host, dir string) {
 		path := put(t, dir, "a.log", "one\n")
