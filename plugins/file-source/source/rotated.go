@@ -143,7 +143,7 @@ func (s *scanner) keepOpen(l *lineage) {
 		for _, f := range a.streams() {
 			if f.rotatedOf == l {
 				s.pins.keepIfSpare(f)
-				f.last, f.final = !s.mayGrow(a, f), f.final || s.quiet(a.mtime)
+				f.last = !s.mayGrow(a, f)
 			}
 		}
 	}

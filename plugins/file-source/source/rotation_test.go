@@ -146,17 +146,17 @@ func TestRotationThatGrowsAfterARestart(t *testing.T) {
 }
 
 func TestUnendedLineOfAnOldRotation(t *testing.T) {
-	scene(t, "it is delivered once", func(t *testing.T, h *host, dir string) {
+	scene(t, "it is not split, since the rename may be recent", func(t *testing.T, h *host, dir string) {
 		path := put(t, dir, "a.log", "one\nunended")
 		h.open(dir, logs).has("one")
 		must(t, os.Chtimes(path, time.Time{}, time.Now().Add(-time.Hour)))
 		h.close()
 		must(t, os.Rename(path, path+".1"))
 		put(t, dir, "a.log", "new\n")
-		for range 2 {
-			h.open(dir, logs).has("one", "unended", "new")
-			h.close()
-		}
+		h.open(dir, logs).has("one", "new")
+		h.close()
+		add(t, path+".1", " until now\n")
+		h.open(dir, logs).has("one", "unended until now", "new")
 	})
 }
 
