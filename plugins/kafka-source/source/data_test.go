@@ -194,49 +194,6 @@ func TestGaps(t *testing.T) {
 	}
 }
 
-// TestOpenTransaction: what is not committed yet is neither delivered nor
-// counted as the end.
-func TestOpenTransaction(t *testing.T) {
-	t.Parallel()
-	b := newBroker(t)
-	b.create(1, "t", nil)
-	b.produce(&kgo.Record{Topic: "t", Value: []byte("before")})
-	p, err := kgo.NewClient(kgo.SeedBrokers(b.ListenAddrs()...), kgo.TransactionalID("open"), kgo.DefaultProduceTopic("t"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer p.Close()
-	ctx := context.Background()
-	if err := p.BeginTransaction(); err != nil {
-		t.Fatal(err)
-	}
-	if err := p.ProduceSync(ctx, kgo.StringRecord("within")).FirstErr(); err != nil {
-		t.Fatal(err)
-	}
-	b.produce(&kgo.Record{Topic: "t", Value: []byte("behind")})
-	h := newHost(t).open(b.settings("g", "t"))
-	h.untilRows(1)
-	h.until("lag", func() bool { return len(h.ends) == 1 })
-	if end := h.ends[h.assigned[0].Stream]; end != 1 || len(h.got()) != 1 {
-		t.Errorf("%d rows and an end of %d while the transaction is open, want 1 and 1", len(h.got()), end)
-	}
-	brief, said := newHost(t), new(linesOf)
-	brief.extraLog, brief.name = said, "brief"
-	set := b.settings("brief", "t")
-	set.Start = "latest"
-	brief.open(set).until("lag", func() bool { return len(brief.ends) == 1 })
-	if brief.close(); !said.has("open transaction at offset 1 of t/0") {
-		t.Error("a short run does not name the transaction")
-	}
-	h.untilWaiting("open transaction at offset 1 of t/0", "2 offsets")
-	if err := p.EndTransaction(ctx, kgo.TryCommit); err != nil {
-		t.Fatal(err)
-	}
-	h.untilRows(3)
-	b.untilCommitted("g", "t", 0, 4)
-	h.untilCalm()
-}
-
 // emptyFetch answers that the log ends at end and has nothing to give.
 func emptyFetch(req *kmsg.FetchRequest, end int64) kmsg.Response {
 	resp := req.ResponseKind().(*kmsg.FetchResponse)

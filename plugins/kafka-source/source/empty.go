@@ -30,7 +30,9 @@ func (r *reader) readEmpty(ctx context.Context, x *run, p *kmsg.FetchResponseTop
 	case x.fromFollower():
 		r.backToLeader(x)
 	case r.emptyTail(ctx, x, p.LastStableOffset):
-		return r.passTail(x, p.LastStableOffset), true
+		passed := r.passTail(x, p.LastStableOffset)
+		r.noteTransaction(x, p)
+		return passed, true
 	}
 	return part{}, false
 }
@@ -64,6 +66,7 @@ func (r *reader) passTail(x *run, end int64) part {
 }
 
 // noteTransaction says so if all that is left lies behind an open transaction.
+// It also follows each answer that moves the run, since the host may stop before the next.
 func (r *reader) noteTransaction(x *run, p *kmsg.FetchResponseTopicPartition) {
 	if p.LastStableOffset < 0 || p.LastStableOffset > x.next || p.HighWatermark <= x.next {
 		r.waits.end(x.subject(waitTransaction))

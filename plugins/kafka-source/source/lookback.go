@@ -94,6 +94,7 @@ func (r *reader) readBack(x *run, p *kmsg.FetchResponseTopicPartition, crowded b
 	if err == nil && x.follows(&b) {
 		cursor := r.replaceEpochs(x, x.next, history{{b.LeaderEpoch, b.First}})
 		x.back.found = true
+		r.noteTransaction(x, p)
 		r.lookedBackMS.Store(r.table.now().UnixMilli())
 		return cursor, true
 	}

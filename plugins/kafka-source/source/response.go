@@ -128,6 +128,7 @@ func (r *reader) readBatches(x *run, p *kmsg.FetchResponseTopicPartition, alone 
 			r.warn("damaged batch, fetching it again", "", "partition", x.partition().String(), "error", err)
 		}
 		r.advance(x, scan.Next, epochs)
+		r.noteTransaction(x, p)
 		return part{run: x, next: x.next, batches: p.RecordBatches[:whole], aborted: p.AbortedTransactions}, true
 	case doubted:
 	case errors.Is(err, recordbatch.ErrPartial) && !alone:
