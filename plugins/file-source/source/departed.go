@@ -1,6 +1,7 @@
 package source
 
 import (
+	"io"
 	"os"
 	"slices"
 	"time"
@@ -80,6 +81,9 @@ func (s *scanner) follow(p *place, placed bool) bool {
 	case f.pin != p.pin || s.table.of(f.stream) != p.file:
 		return f.turn != nil
 	case f.gone:
+	case f.strayed && s.outgrewHead(p, &f):
+		s.table.lose(p.file)
+		p.file = nil // it is adopted
 	case f.strayed:
 		s.table.rewritten(p.file)
 		s.lose(p.name, p.file)
@@ -93,6 +97,12 @@ func (s *scanner) follow(p *place, placed bool) bool {
 		s.table.lastTurn(p.file, p.seen, !placed)
 	}
 	return true
+}
+
+// outgrewHead reports whether f was identified by an unfinished first line, which has been continued.
+func (s *scanner) outgrewHead(p *place, f *file) bool {
+	head, _, err := readHead(io.NewSectionReader(p.pin, 0, maxHead), s.layout.headLines())
+	return err == nil && f.copy == "" && f.known.size < int64(len(head)) && hashOf(head[:f.known.size]) == headOf(f.stream)
 }
 
 // restat reports whether a pinned file has changed.

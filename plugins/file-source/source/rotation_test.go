@@ -145,6 +145,29 @@ func TestRotationThatGrowsAfterARestart(t *testing.T) {
 	})
 }
 
+func TestRotationWhoseFirstLineEndsAfterARestart(t *testing.T) {
+	scene(t, "it is read whole, and once", func(t *testing.T, h *host, dir string) {
+		path := put(t, dir, "a.log", "one\n")
+		h.open(dir, logs).has("one")
+		h.close()
+		must(t, os.Rename(path, path+".2"))
+		must(t, os.Rename(put(t, dir, "a.log", "un"), path+".1"))
+		put(t, dir, "a.log", "new\n")
+		h.open(dir, logs).has("one", "new")
+		for _, piece := range []string{"end", "ed\nlate\n"} {
+			add(t, path+".1", piece)
+			elapse(3 * time.Second)
+		}
+		elapse(15 * time.Second)
+		h.has("one", "new", "unended", "late")
+		if open := openBelow(dir); open != 1 || len(h.runs) != 1 || contains(h.said(), "taken away") {
+			t.Errorf("%d files are open, and %d streams:\n%s", open, len(h.runs), h.said())
+		}
+		h.close()
+		h.open(dir, logs).has("one", "new", "unended", "late")
+	})
+}
+
 func TestUnendedLineOfAnOldRotation(t *testing.T) {
 	scene(t, "it is not split, since the rename may be recent", func(t *testing.T, h *host, dir string) {
 		path := put(t, dir, "a.log", "one\nunended")
