@@ -40,8 +40,8 @@ func TestRecordThatArrivesWhileATimeIsResolved(t *testing.T) {
 	b.ControlKey(int16(kmsg.ListOffsets), func(r kmsg.Request) (kmsg.Response, error, bool) {
 		b.KeepControl()
 		req := r.(*kmsg.ListOffsetsRequest)
-		if req.Topics[0].Partitions[0].Timestamp < 0 {
-			return localOffset(req, end, 0), nil, true
+		if at := req.Topics[0].Partitions[0].Timestamp; at < 0 {
+			return localOffset(req, end, 0), nil, at == atLatest
 		}
 		end++
 		return localOffset(req, -1, 0), nil, true

@@ -5,6 +5,9 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/twg-io/twg/sdk"
 )
 
 // openTransaction fills topic t with three records, and returns the producer that has not committed the second.
@@ -63,6 +66,24 @@ func TestShortRunNamesAnOpenTransaction(t *testing.T) {
 		h.until("lag", func() bool { return len(h.ends) == 1 })
 		if h.close(); !said.has("open transaction at offset 1 of t/0") {
 			t.Errorf("a run from %s does not name the transaction", start)
+		}
+	}
+}
+
+// The answers are Kafka's after records below 15 were deleted, with a transaction open since 10.
+func TestStartAfterADeletionInsideATransaction(t *testing.T) {
+	t.Parallel()
+	b := filled(t)
+	h, s := manual(t, b, b.settings("g", "t"))
+	b.ControlKey(int16(kmsg.ListOffsets), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		b.KeepControl()
+		req := r.(*kmsg.ListOffsetsRequest)
+		return localOffset(req, map[int64]int64{atEarliest: 15, atLatest: 10, 1: -1}[req.Topics[0].Partitions[0].Timestamp], 0), nil, true
+	})
+	for _, at := range []sdk.StartAt{sdk.StartEarliest, sdk.StartLatest, sdk.StartTimestamp} {
+		got, err := h.reader.Resolve(t.Context(), []sdk.Query{{Stream: s, At: at, TimestampMS: 1}})
+		if err != nil || got[0].Position != 15 {
+			t.Errorf("%s is resolved as %v, %v, want position 15", at, got, err)
 		}
 	}
 }
