@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/twg-io/twg/sdk"
+	"github.com/twg-io/twg/sdk/coverage"
 	"github.com/twg-io/twg/sdk/ledger"
 )
 
@@ -53,8 +54,12 @@ func answerApart(last sdk.OutcomeKind) func(*fakeWriter, *sdk.Batch) bool {
 		if len(b.Spans) != 2 {
 			return false
 		}
-		w.ses.Report(sdk.AllOutcome(w.ses.ID, &sdk.Batch{Seq: b.Seq, Spans: b.Spans[:1]}, sdk.Durable, ""))
-		w.ses.Report(sdk.AllOutcome(w.ses.ID, &sdk.Batch{Seq: b.Seq, Spans: b.Spans[1:]}, last, ""))
+		for i, kind := range []sdk.OutcomeKind{sdk.Durable, last} {
+			if s := b.Spans[i]; kind == sdk.Durable {
+				w.sink.store.hold(s.Stream, coverage.Interval{From: s.From, Next: s.Next})
+			}
+			w.ses.Report(sdk.AllOutcome(w.ses.ID, &sdk.Batch{Seq: b.Seq, Spans: b.Spans[i : i+1]}, kind, ""))
+		}
 		return true
 	}
 }

@@ -85,10 +85,14 @@ func (p *Pipeline) noteRevokedLoss(c *comparison) {
 		next, p.in.readAgain = "What the source still has of them is read at the end", true
 	}
 	p.alarm("the sink has lost records of streams that are no longer read: it was restored, or has failed over to a standby that lagged. " + next)
-	for _, s := range streamsOf(lacking) {
-		p.log.Error(errFellBack.Error(), "stream", s.String())
-	}
+	p.logLacking(lacking)
 	clear(p.assigned.witnesses)
+}
+
+func (e *env) logLacking(runs []acknowledged) {
+	for _, s := range streamsOf(runs) {
+		e.log.Error(errFellBack.Error(), "stream", s.String())
+	}
 }
 
 func (p *Pipeline) reopenSource() {

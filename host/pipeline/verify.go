@@ -71,10 +71,14 @@ func (p *Pipeline) compareCoverage(ctx context.Context) (*comparison, error) {
 	if err != nil {
 		return nil, err
 	}
+	return c, p.readStored(ctx, c)
+}
+
+func (e *env) readStored(ctx context.Context, c *comparison) (err error) {
 	if streams := streamsOf(c.all()); len(streams) > 0 {
-		c.stored, err = p.rawCoverage(ctx, streams)
+		c.stored, err = e.rawCoverage(ctx, streams)
 	}
-	return c, err
+	return err
 }
 
 // fetchAcknowledged asks the loop what each run has had confirmed.

@@ -1,0 +1,71 @@
+package pipeline
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/twg-io/twg/sdk"
+)
+
+func TestStopAfterAFailover(t *testing.T) {
+	for name, c := range map[string]struct {
+		position         sdk.PositionRegime
+		lagging, revoked bool
+		want             error
+	}{
+		"nothing lost":               {position: sdk.PositionStore},
+		"a group":                    {position: sdk.PositionBroker, lagging: true, want: errFellBack},
+		"a file":                     {position: sdk.PositionStore, lagging: true, want: errFellBack},
+		"a finished file":            {position: sdk.PositionStore, lagging: true, revoked: true, want: errFellBack},
+		"another member's partition": {position: sdk.PositionBroker, lagging: true, revoked: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				topic, sink := newTopic(1, 30), &watchedStore{fakeSink: &fakeSink{store: newStore()}}
+				cfg := config(topic, sink.fakeSink)
+				cfg.Sink, cfg.SourceCaps.Position = sink, c.position
+				time.AfterFunc(time.Second, func() {
+					if c.revoked {
+						cfg.Source.(*fakeSource).reader().revoke(part(0))
+					}
+					if sink.disconnect(); c.lagging {
+						sink.store.rewind(part(0), 10)
+					}
+				})
+				if err := runFor(t, cfg, 3*time.Second); !errors.Is(err, c.want) {
+					t.Errorf("ended with %v, want %v", err, c.want)
+				}
+			})
+		})
+	}
+}
+
+// slowStandby has lost everything by the time it is asked for coverage, and answers late.
+type slowStandby struct{ *fakeSink }
+
+func (slowStandby) Coverage(ctx context.Context, _ string, _ []sdk.Stream) ([]sdk.StreamCoverage, error) {
+	pause(ctx, 2*lastCheckPatience)
+	return nil, ctx.Err()
+}
+
+func TestOnlyACatchUpWaitsForTheLastCheck(t *testing.T) {
+	for signalled, want := range map[bool]error{false: errFellBack, true: nil} {
+		synctest.Test(t, func(t *testing.T) {
+			sink := slowStandby{&fakeSink{store: newStore()}}
+			cfg := config(newTopic(1, 30), sink.fakeSink)
+			cfg.Sink = sink
+			p := New(cfg)
+			ctx, stop := context.WithCancel(t.Context())
+			defer stop()
+			if signalled {
+				go func() { <-p.sinkDone; stop() }()
+			}
+			if err := p.Run(ctx); !errors.Is(err, want) {
+				t.Errorf("signalled: %t; ended with %v, want %v", signalled, err, want)
+			}
+		})
+	}
+}
