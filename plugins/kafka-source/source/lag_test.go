@@ -12,12 +12,10 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// Only a fetch shows whether a log of ten records still continues what was read,
-// or whether one that seems empty has an open transaction.
+// Only a fetch shows whether a log of ten records still continues what was read.
 func TestNoRunIsCaughtUpBeforeAFetch(t *testing.T) {
 	for name, c := range map[string]struct {
 		position      int64
-		empty         bool
 		cursor        []byte
 		before, after int // lags
 	}{
@@ -25,14 +23,10 @@ func TestNoRunIsCaughtUpBeforeAFetch(t *testing.T) {
 		"the end":             {position: 10, after: 1},
 		"the end, by epochs":  {position: 10, cursor: history{{0, 0}}.token(), after: 1},
 		"a log that is short": {position: 15},
-		"an empty log":        {empty: true, after: 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			b := newBroker(t)
-			if b.create(1, "t", nil); !c.empty {
-				b.fill("t", 0, 0, 10)
-			}
+			b := filled(t)
 			fault := b.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}, Err: kerr.NotLeaderForPartition, Count: -1})
 			h, s := manual(t, b, b.settings("g", "t"))
 			if err := h.startAs(sdk.Start{Stream: s, Run: newRun(), Position: c.position, Cursor: c.cursor}); err != nil {

@@ -102,7 +102,7 @@ type run struct {
 
 // beginWith gives a new run what is known of the records below it.
 func (x *run) beginWith(epochs history) {
-	x.epochs, x.sentEpochs, x.unproven = epochs, epochs, true
+	x.epochs, x.sentEpochs, x.unproven = epochs, epochs, x.next > 0
 	switch {
 	case len(epochs) == 0 && x.next > 0:
 		x.back = lookBack{wanted: true, tries: lookBackTries}
