@@ -44,7 +44,7 @@ func TestStopAfterAFailover(t *testing.T) {
 }
 
 // slowStandby has lost everything by the time it is asked for coverage, and answers late.
-type slowStandby struct{ *fakeSink }
+type slowStandby struct{ ingestStore }
 
 func (slowStandby) Coverage(ctx context.Context, _ string, _ []sdk.Stream) ([]sdk.StreamCoverage, error) {
 	pause(ctx, 2*lastCheckPatience)
@@ -54,7 +54,7 @@ func (slowStandby) Coverage(ctx context.Context, _ string, _ []sdk.Stream) ([]sd
 func TestOnlyACatchUpWaitsForTheLastCheck(t *testing.T) {
 	for signalled, want := range map[bool]error{false: errFellBack, true: nil} {
 		synctest.Test(t, func(t *testing.T) {
-			sink := slowStandby{&fakeSink{store: newStore()}}
+			sink := slowStandby{ingestStore{fakeSink: &fakeSink{store: newStore()}}}
 			cfg := config(newTopic(1, 30), sink.fakeSink)
 			cfg.Sink = sink
 			p := New(cfg)
@@ -68,4 +68,27 @@ func TestOnlyACatchUpWaitsForTheLastCheck(t *testing.T) {
 			}
 		})
 	}
+}
+
+// frozenSecondary opens, and then answers nothing.
+type frozenSecondary struct{ sdk.Sink }
+
+func (s frozenSecondary) Open(context.Context, sdk.Session) (sdk.Writer, error) { return s, nil }
+func (frozenSecondary) Write(context.Context, *sdk.Batch) error                 { return nil }
+
+func (frozenSecondary) Close(ctx context.Context) error {
+	<-ctx.Done()
+	return ctx.Err()
+}
+
+func TestLastCheckBesideAFrozenSecondary(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sink := &fakeSink{store: newStore()}
+		cfg := config(newTopic(1, 30), sink)
+		cfg.Role, cfg.Sink = RoleIngest, slowStandby{ingestStore{fakeSink: sink}}
+		cfg.Secondaries = []Secondary{{Name: "copy", Sink: frozenSecondary{}, Caps: sdk.Capabilities{Durable: true}}}
+		if p, err := run(t, cfg); !errors.Is(err, errFellBack) || p.Status().Alarms != 1 {
+			t.Errorf("ended with %v and %d alarms", err, p.Status().Alarms)
+		}
+	})
 }

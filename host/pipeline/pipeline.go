@@ -88,12 +88,8 @@ func (p *Pipeline) ingest(ctx context.Context) error {
 
 	p.loop(ctx)
 
-	confirmed := p.assigned.beginComparison()
-	p.closeAll(end, stopReading)
+	p.closeAll(ctx, end, stopReading)
 	err := cmp.Or(p.shutdown.err, p.shutdown.loss)
-	if err == nil {
-		err = p.checkAtStop(ctx, end, confirmed)
-	}
 	if err == nil && p.cfg.UntilCaughtUp {
 		err = p.catchUpSecondaries(ctx)
 	}

@@ -98,7 +98,7 @@ func (p *Pipeline) doneCommitting() bool {
 }
 
 // closeAll gracefully closes the source and the sinks, giving up when end is done.
-func (p *Pipeline) closeAll(end context.Context, stopReading func()) {
+func (p *Pipeline) closeAll(ctx, end context.Context, stopReading func()) {
 	p.watchdog.allowForClosing()
 	p.secondaries.throttle.lift()
 	stopReading()
@@ -110,9 +110,11 @@ func (p *Pipeline) closeAll(end context.Context, stopReading func()) {
 		}
 	}
 	p.reportUnwritten()
+	finishCheck := p.beginLastCheck(ctx, end) // beside the drain, which a stalled secondary draws out until end
 	p.assigned.abandonRevokes()
 	p.secondaries.drain(end)
 	p.secondaries.recount(end)
+	finishCheck()
 	p.final = p.snapshot()
 }
 

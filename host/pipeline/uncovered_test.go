@@ -81,15 +81,17 @@ func TestFailoverWhileIdle(t *testing.T) {
 }
 
 func TestAForgottenLatestStartHalts(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		topic, sink := newTopic(1, 30), &fakeSink{store: newStore()}
-		topic.initial = sdk.StartLatest
-		cfg := storeConfig(topic, sink)
-		time.AfterFunc(time.Second, sink.store.standby())
-		if err := runFor(t, cfg, time.Minute); !errors.Is(err, errFellBack) || !strings.Contains(err.Error(), "is skipped") {
-			t.Errorf("ended with %v", err)
-		}
-	})
+	for _, stopAfter := range []time.Duration{2 * time.Second, time.Minute} {
+		synctest.Test(t, func(t *testing.T) {
+			topic, sink := newTopic(1, 30), &fakeSink{store: newStore()}
+			topic.initial = sdk.StartLatest
+			cfg := storeConfig(topic, sink)
+			time.AfterFunc(time.Second, sink.store.standby())
+			if err := runFor(t, cfg, stopAfter); !errors.Is(err, errFellBack) || !strings.Contains(err.Error(), "is skipped") {
+				t.Errorf("a run of %v ended with %v", stopAfter, err)
+			}
+		})
+	}
 }
 
 // unlinkingSource has stream 1 only until it is opened again, like a deleted file.
