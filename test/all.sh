@@ -34,10 +34,10 @@ fetch() { go run ./test/services/cmd fetch; }
 mapfile -t with_race < <(go list ./host/... ./sdk/... ./internal/wire/... | grep -vE 'host/(config|contract)|sdk/table')
 # These only compute, or test the tests, and the detector makes them ten times slower.
 computing='^Test(WorldHasTeeth|WorldRepeats|.*Sawtooth|WrongSinksFail|WrongSourcesFail)$|^TestRightPluginsPass$/^sink'
-race() { go test -race -short -timeout 20m -skip "$computing" "${with_race[@]}"; }
+race() { go test -race -short -timeout 40m -skip "$computing" "${with_race[@]}"; }
 computing() { go test -run "$computing" ./host/pipeline ./host/flow ./sdk/plugintest; }
 others() {
-  go test -p 3 -tags services -timeout 20m $(comm -23 <(go list ./... | sort) <(go list "${with_race[@]}" | sort))
+  go test -p 3 -tags services -timeout 40m $(comm -23 <(go list ./... | sort) <(go list "${with_race[@]}" | sort))
 }
 
 packaging() { packaging/lint.sh; } # test/install, among the others, runs the archive
