@@ -48,7 +48,7 @@ func open(set *Settings, log *slog.Logger, ev sdk.Events) (*reader, error) {
 	}
 	if set.TLS != nil {
 		var err error
-		if r.tls, err = set.TLS.config(); err != nil {
+		if r.tls, err = serverConfig(set.TLS, r.warn); err != nil {
 			return nil, sdk.Errorf(sdk.KindFatal, "read TLS settings", "%w", err)
 		}
 	}

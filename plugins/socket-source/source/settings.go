@@ -30,13 +30,6 @@ type Settings struct {
 	ListenTimeout    time.Duration `twg:"listen_timeout" default:"10s" validate:"min=0s" doc:"how long to keep trying to bind the address at startup"`
 }
 
-// TLS says how connections are encrypted.
-type TLS struct {
-	Cert     string `twg:"cert,required" doc:"the server certificate, PEM"`
-	Key      string `twg:"key,required,sensitive" doc:"its key, PEM"`
-	ClientCA string `twg:"client_ca" doc:"authorities that must have signed peers' certificates, PEM; empty: peers need none"`
-}
-
 // check finds what the schema cannot say.
 func (s *Settings) check() sdk.Diagnostics {
 	var d sdk.Diagnostics
@@ -85,13 +78,13 @@ func (s *Settings) checkTCP() sdk.Diagnostics {
 	if !loopback(host) && !s.AllowRemote {
 		d.Errorf("listen", "Other machines could connect", "Listen on 127.0.0.1, or write allow_remote = true.")
 	}
-	if !loopback(host) && s.AllowRemote && (s.TLS == nil || s.TLS.ClientCA == "") {
+	if !loopback(host) && s.AllowRemote && !s.TLS.verifiesPeers() {
 		d = append(d, sdk.Diagnostic{Severity: sdk.SeverityWarning, Path: []string{"allow_remote"}, Summary: "Anybody who reaches the address can write",
 			Detail: "Without tls and its client_ca a peer need not show who it is. Let a firewall or the network see to that."})
 	}
 	if s.TLS != nil {
-		if _, err := s.TLS.config(); err != nil {
-			d.Errorf("tls", "Unusable TLS settings", err.Error())
+		if why := s.TLS.flaw(); why != "" {
+			d.Errorf("tls", "Unusable TLS settings", why)
 		}
 	}
 	return d
