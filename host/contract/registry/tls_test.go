@@ -1,6 +1,8 @@
 package registry
 
 import (
+	"crypto/ed25519"
+	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
@@ -41,6 +43,41 @@ func TestMutualTLS(t *testing.T) {
 			t.Errorf("%+v: %v", r, err)
 		}
 	}
+}
+
+func TestAuthoritiesAreRenewedWithoutARestart(t *testing.T) {
+	var fake schemaregistry.Fake
+	fake.Register("s", schemaregistry.Schema{Text: `"int"`})
+	server := httptest.NewUnstartedServer(&fake)
+	server.Config.ErrorLog = log.New(io.Discard, "", 0)
+	server.StartTLS()
+	defer server.Close()
+	other := otherAuthority(t)
+	file := pemFile(t, "CERTIFICATE", other)
+	c, err := New(spec.Registry{URL: server.URL, CAFile: file}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, step := range []struct {
+		trusted []byte
+		want    error
+	}{{other, ErrRejected}, {server.Certificate().Raw, nil}, {nil, nil}, {other, ErrRejected}} {
+		if err := os.Rename(pemFile(t, "CERTIFICATE", step.trusted), file); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := c.BySubject(t.Context(), "s", 0); !errors.Is(err, step.want) {
+			t.Errorf("step %d: got %v, want %v", i, err, step.want)
+		}
+	}
+}
+
+func otherAuthority(t *testing.T) []byte {
+	key, cert := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)), &x509.Certificate{IsCA: true, BasicConstraintsValid: true}
+	der, err := x509.CreateCertificate(rand.Reader, cert, cert, key.Public(), key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return der
 }
 
 func pemFile(t *testing.T, kind string, der []byte) string {

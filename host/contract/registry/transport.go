@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net/http"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/twg-io/twg/host/contract/spec"
@@ -19,8 +20,31 @@ const (
 )
 
 func network(r spec.Registry) (http.RoundTripper, error) {
-	config, err := tlsConfig(r)
-	return &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: config, IdleConnTimeout: 10 * time.Second}, err
+	n := &renewing{registry: r}
+	_, err := n.current()
+	return n, err
+}
+
+// renewing starts over with new connections when ca_file has changed.
+type renewing struct {
+	registry  spec.Registry
+	mu        sync.Mutex
+	transport *http.Transport
+}
+
+func (n *renewing) RoundTrip(req *http.Request) (*http.Response, error) {
+	transport, _ := n.current() // while a file is being replaced, the last one serves
+	return transport.RoundTrip(req)
+}
+
+func (n *renewing) current() (*http.Transport, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	config, err := tlsConfig(n.registry)
+	if err == nil && (n.transport == nil || !n.transport.TLSClientConfig.RootCAs.Equal(config.RootCAs)) {
+		n.transport = &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: config, IdleConnTimeout: 10 * time.Second}
+	}
+	return n.transport, err
 }
 
 // sameOrigin keeps credentials from following a redirect elsewhere.
