@@ -17,9 +17,8 @@ import (
 
 // Words of an error that ends a transaction whose last check failed.
 const (
-	wordFenced = "twg: fenced"
-	wordMoved  = "twg: coverage moved"
-	// wordReplaced: the table has other files than when it was opened.
+	wordFenced   = "twg: fenced"
+	wordMoved    = "twg: coverage moved"
 	wordReplaced = "twg: table replaced"
 	wordUnsynced = "twg: not synchronous"
 )
@@ -30,7 +29,6 @@ var (
 	ErrFenced = errors.New("an epoch is no longer current")
 	ErrMoved  = errors.New("the coverage is not what it was when it was read")
 
-	errReplaced = errors.New("the table was truncated, rewritten or replaced since the session began; it has to be checked again")
 	errUnsynced = sdk.Errorf(sdk.KindFatal, "", "synchronous_commit is no longer on, so the commit would not be durable: a trigger changes it, or a connection pooler is not in session mode")
 )
 
@@ -93,7 +91,7 @@ func (st *Store) explain(err error) error {
 	case pg.Code == "22P02" && strings.Contains(pg.Message, wordMoved):
 		return ErrMoved
 	case pg.Code == "22P02" && strings.Contains(pg.Message, wordReplaced):
-		return errReplaced
+		return ErrReplaced
 	case pg.Code == "22P02" && strings.Contains(pg.Message, wordUnsynced):
 		return errUnsynced
 	case pg.Code == "23505" && pg.TableName == "coverage" && strings.Contains(st.t.coverage, pgx.Identifier{pg.SchemaName, pg.TableName}.Sanitize()):
@@ -135,17 +133,16 @@ func (st *Store) queueCheck(b *pgx.Batch, changes []*Change) {
 		}
 	}
 	b.Queue(st.t.expand(`with locked as materialized (select (s.epoch, s.token) = (w.epoch, w.token) as current, s.raw_floor > w.floor as pruned
-			from unnest((select $1::uuid[]), (select $2::bigint[]), (select $3::uuid[]), (select $10::bigint[])) w (id, epoch, token, floor),
+			from unnest((select $1::uuid[]), (select $2::bigint[]), (select $3::uuid[]), (select $8::bigint[])) w (id, epoch, token, floor),
 			lateral (select epoch, token, raw_floor from {streams} where id = w.id for share) s)
 		select (case
-			when $9::boolean and (select count(*) from locked where current) <> cardinality($1) then '`+wordFenced+`'
+			when $7::boolean and (select count(*) from locked where current) <> cardinality($1) then '`+wordFenced+`'
 			when exists (select from unnest((select $4::uuid[]), (select $5::bigint[]), (select $6::bigint[])) w (stream, f, n) where w.n is distinct from
 				(select next_position from {coverage} where stream = w.stream and lane = 'raw' and reason = '' and from_position = w.f)) then '`+wordMoved+`'
 			when exists (select from locked where pruned) then '`+wordMoved+`'
-			when coalesce(pg_relation_filenode($7::oid::regclass)::bigint,
-				(select sum(pg_relation_filenode(relid)::bigint)::bigint from pg_partition_tree($7::oid::regclass))) is distinct from nullif($8::bigint, 0) then '`+wordReplaced+`'
+			when `+replacedSQL(9)+` then '`+wordReplaced+`'
 			when current_setting('synchronous_commit') not in ('on', 'remote_apply') then '`+wordUnsynced+`'
-			else '1' end)::integer`), e.ids, e.numbers, e.tokens, covered, from, next, st.table.OID, st.table.File, useEpoch, floors)
+			else '1' end)::integer`), e.ids, e.numbers, e.tokens, covered, from, next, useEpoch, floors, st.table.OID, st.table.File, st.table.SQL)
 }
 
 // epochs are epochs as arrays.

@@ -53,13 +53,22 @@ func checkLogged(row pgx.Row) error {
 	var unlogged []string
 	err := row.Scan(&unlogged)
 	if err == nil && len(unlogged) > 0 {
-		err = sdk.Errorf(sdk.KindFatal, "", "%s is unlogged: a crash of the server empties it; alter table %s set logged", unlogged[0], unlogged[0])
+		err = sdk.Errorf(sdk.KindFatal, "", "%s is unlogged: a crash of the server empties it, so check that it still has its rows, and run: alter table %s set logged", unlogged[0], unlogged[0])
 	}
 	return err
 }
 
 const columnsSQL = `select attname::text, format_type(atttypid, null), attnotnull and not atthasdef and attidentity = '' and attgenerated = ''
 	from pg_attribute where attrelid = $1 and attnum > 0 and not attisdropped`
+
+// CheckColumns tells a table that has stopped taking any row from one that refuses some.
+func (t *Table) CheckColumns(ctx context.Context, conn *pgx.Conn) error {
+	rows, _ := conn.Query(ctx, columnsSQL, t.OID)
+	if err := checkColumns(rows); err != nil {
+		return fmt.Errorf("table %s: %w", t.sql, err)
+	}
+	return nil
+}
 
 func checkColumns(rows pgx.Rows) error {
 	type column struct {

@@ -66,15 +66,13 @@ func queueWritable(b *pgx.Batch, oid uint32, commands ...Command) {
 	}
 }
 
-// CheckAllRows makes sure that no policy can hide rows from the commands. A
+// QueueAllRows fails b if a policy can hide rows from the commands. A
 // replay would take hidden rows for positions without a record, and a prune
 // would leave them behind.
-func (t *Table) CheckAllRows(ctx context.Context, conn *pgx.Conn, commands ...Command) error {
-	b := &pgx.Batch{}
+func (t *Table) QueueAllRows(b *pgx.Batch, commands ...Command) {
 	for _, c := range commands {
 		queueReach(b, t.OID, c, func(r reach) error {
 			return r.refuseUnless(r.all, "may hide rows that the role has to "+c.name)
 		})
 	}
-	return conn.SendBatch(ctx, b).Close()
 }

@@ -122,7 +122,7 @@ func (s *Sink) Prune(ctx context.Context, p []sdk.Prune, dryRun bool) ([]sdk.Pru
 	}
 	defer pgdial.Discard(o.conn)
 	defer cfg.dial.Watch(ctx, o.conn)()
-	if err := o.table.CheckAllRows(ctx, o.conn, rawtable.Select, rawtable.Delete); err != nil {
+	if err := o.checkWhole(ctx, rawtable.Select, rawtable.Delete); err != nil {
 		return nil, err
 	}
 	pruned, err := o.store.Prune(ctx, o.conn, p, dryRun)

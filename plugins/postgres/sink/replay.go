@@ -2,6 +2,7 @@ package sink
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/twg-io/twg/internal/faultpoint"
 	"github.com/twg-io/twg/plugins/postgres/pgdial"
+	"github.com/twg-io/twg/plugins/postgres/pgstore"
 	"github.com/twg-io/twg/plugins/postgres/rawread"
 	"github.com/twg-io/twg/plugins/postgres/rawtable"
 	"github.com/twg-io/twg/sdk"
@@ -52,12 +54,20 @@ func (s *Sink) ReplayWindows(ctx context.Context, ws []sdk.Window, f func(*sdk.B
 	} else if cfg.typed != nil {
 		return nil, errTyped
 	}
-	o := s.spare.take()
-	if o == nil {
-		if o, err = cfg.open(ctx); err != nil {
-			return nil, err
+	if o := s.spare.take(); o != nil {
+		if read, err := s.replayOn(ctx, cfg, o, ws, f); !errors.Is(err, pgstore.ErrReplaced) {
+			return read, err
 		}
 	}
+	o, err := cfg.open(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return s.replayOn(ctx, cfg, o, ws, f)
+}
+
+// replayOn leaves o as the spare, or closes it.
+func (s *Sink) replayOn(ctx context.Context, cfg *config, o *opened, ws []sdk.Window, f func(*sdk.Batch) error) ([]sdk.Span, error) {
 	unwatch := cfg.dial.Watch(ctx, o.conn)
 	read, err := o.replay(ctx, s.stall, ws, f)
 	unwatch()
@@ -72,11 +82,11 @@ func (s *Sink) ReplayWindows(ctx context.Context, ws []sdk.Window, f func(*sdk.B
 // replay reads coverage and rows in one snapshot: what is read is what was held
 // at that moment, also while rows are written and pruned.
 func (o *opened) replay(ctx context.Context, stall time.Duration, ws []sdk.Window, f func(*sdk.Batch) error) (read []sdk.Span, _ error) {
-	if err := o.table.CheckAllRows(ctx, o.conn, rawtable.Select); err != nil {
-		return nil, err
-	}
-	snapshot := pgx.TxOptions{BeginQuery: "begin isolation level repeatable read read only; " + rawread.ByKey + limitStall(stall)}
+	snapshot := pgx.TxOptions{BeginQuery: "begin isolation level repeatable read read only; " + rawread.ByKey + limitStall(stall) + "; " + o.store.LockSQL()}
 	err := pgx.BeginTxFunc(ctx, o.conn, snapshot, func(tx pgx.Tx) (err error) {
+		if err := o.checkWhole(ctx, rawtable.Select); err != nil {
+			return err
+		}
 		if read, err = o.store.HeldWithin(ctx, tx, ws); err != nil {
 			return err
 		}
@@ -86,6 +96,15 @@ func (o *opened) replay(ctx context.Context, stall time.Duration, ws []sdk.Windo
 		})
 	})
 	return read, err
+}
+
+// checkWhole makes sure that the commands see all rows: the others would
+// count as positions without a record.
+func (o *opened) checkWhole(ctx context.Context, commands ...rawtable.Command) error {
+	b := &pgx.Batch{}
+	o.store.QueueUnchanged(b)
+	o.table.QueueAllRows(b, commands...)
+	return o.conn.SendBatch(ctx, b).Close()
 }
 
 // limitStall lets the server end a replay whose reader takes nothing: its

@@ -101,7 +101,8 @@ func (s *Sink) ReadTable(ctx context.Context, q sdk.TableQuery, f func([]string)
 	return s.readTyped(ctx, "read typed rows", func(o *opened) error { return o.typed.ReadTable(ctx, q, f) })
 }
 
-// readTyped calls read in a transaction, on a connection of its own.
+// readTyped calls read in a transaction, on a connection of its own. With a stricter
+// isolation, which may be the default, a table that is being rewritten would look empty.
 func (s *Sink) readTyped(ctx context.Context, op string, read func(*opened) error) error {
 	cfg, err := s.config()
 	if err != nil {
@@ -115,5 +116,5 @@ func (s *Sink) readTyped(ctx context.Context, op string, read func(*opened) erro
 	}
 	defer pgdial.Discard(o.conn)
 	defer cfg.dial.Watch(ctx, o.conn)()
-	return advise(pgx.BeginTxFunc(ctx, o.conn, pgx.TxOptions{BeginQuery: "begin read only" + limitStall(s.stall)}, func(pgx.Tx) error { return read(o) }))
+	return advise(pgx.BeginTxFunc(ctx, o.conn, pgx.TxOptions{BeginQuery: "begin isolation level read committed read only" + limitStall(s.stall)}, func(pgx.Tx) error { return read(o) }))
 }

@@ -63,6 +63,9 @@ func (l *lane) attempt(ctx context.Context, t *tx, staged bool) error {
 		}
 	case staged:
 		refused, err := l.out.Stage(ctx, t.rows)
+		if err == nil && len(refused) > 0 {
+			err = l.db.table.CheckColumns(ctx, l.db.conn)
+		}
 		if err != nil {
 			return err
 		}

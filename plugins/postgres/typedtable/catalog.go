@@ -15,6 +15,7 @@ import (
 type relation struct {
 	oid         uint32
 	isTable     bool
+	partitioned bool
 	rowSecurity bool
 	// triggered says that a trigger may fill in columns before a row is inserted.
 	triggered bool
@@ -55,17 +56,25 @@ const signatureSQL = `encode(sha256(textsend(concat_ws(' ', c.oid, c.relpersiste
 	(select array_agg((attname, atttypid, atttypmod, attcollation, attnotnull, atthasdef, attgenerated) order by attnum)
 		from pg_attribute where attrelid = c.oid and attnum > 0)))), 'hex')`
 
+// unloggedPartitionSQL does without pg_partition_tree, which would lock every partition.
+const unloggedPartitionSQL = `exists (with recursive tree (id) as (select c.oid union all select inhrelid from tree join pg_inherits on inhparent = id)
+	select from tree where (select relpersistence from pg_class where oid = id) <> 'p')`
+
 // wordAltered is in the error of pinSQL, whatever the server's language.
 const wordAltered = "twg: table altered"
 
 // pinSQL keeps a table as it is until the transaction ends, and fails unless that
 // is how it was described.
 func (r *relation) pinSQL(name string) string {
-	return fmt.Sprintf("lock table only %s in row exclusive mode; select (case %s when '%s' then '1' else '%s' end)::integer from pg_class c where c.oid = %s::regclass; ",
-		name, signatureSQL, r.signature, wordAltered, pgstore.Literal(name))
+	same := fmt.Sprintf("%s = '%s'", signatureSQL, r.signature)
+	if r.partitioned {
+		same += " and not " + unloggedPartitionSQL
+	}
+	return fmt.Sprintf("lock table only %s in row exclusive mode; select (case when %s then '1' else '%s' end)::integer from pg_class c where c.oid = %s::regclass; ",
+		name, same, wordAltered, pgstore.Literal(name))
 }
 
-const relationSQL = `select c.oid, c.relkind in ('r', 'p'), row_security_active(c.oid), c.relhasrules or c.relhastriggers or c.relkind = 'p',
+const relationSQL = `select c.oid, c.relkind in ('r', 'p'), c.relkind = 'p', row_security_active(c.oid), c.relhasrules or c.relhastriggers or c.relkind = 'p',
 	exists (select from pg_trigger where tgrelid = c.oid and tgtype & 7 = 7), ` + mayDropSQL + `, ` + signatureSQL + ` from pg_class c where c.oid = to_regclass($1)`
 
 // describe returns nil if there is no such table. The signature is read first, so a
@@ -84,7 +93,7 @@ func (r *relation) read(rows pgx.Rows) error {
 	if !rows.Next() {
 		return rows.Err()
 	}
-	return rows.Scan(&r.oid, &r.isTable, &r.rowSecurity, &r.reacts, &r.triggered, &r.mayDrop, &r.signature)
+	return rows.Scan(&r.oid, &r.isTable, &r.partitioned, &r.rowSecurity, &r.reacts, &r.triggered, &r.mayDrop, &r.signature)
 }
 
 // columnsSQL follows domains to their base types and arrays to their elements. It

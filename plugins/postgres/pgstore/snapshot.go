@@ -1,0 +1,35 @@
+package pgstore
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+)
+
+// ErrReplaced asks for a new connection, which checks the table against the coverage.
+var ErrReplaced = errors.New("the table was truncated, rewritten or replaced since the session began; it has to be checked again")
+
+// replacedSQL is true if the table has other files than when it was opened, or its name
+// leads to another. It takes Target's OID, File and SQL, from the given parameter on.
+func replacedSQL(first int) string {
+	return fmt.Sprintf(`(coalesce(pg_relation_filenode($%[1]d::oid::regclass)::bigint,
+			(select sum(pg_relation_filenode(relid)::bigint)::bigint from pg_partition_tree($%[1]d::oid::regclass))) is distinct from nullif($%[2]d::bigint, 0)
+		or to_regclass(nullif($%[3]d::text, ''))::oid <> $%[1]d::oid) is true`, first, first+1, first+2)
+}
+
+// LockSQL must come before the first query of a snapshot that reads raw. To an older
+// snapshot, a table that ALTER TABLE has rewritten looks empty.
+func (st *Store) LockSQL() string {
+	return fmt.Sprintf("lock table %s, %s, %s in access share mode", st.table.SQL, st.t.streams, st.t.coverage)
+}
+
+// QueueUnchanged fails b with ErrReplaced unless the table is the one that Open has checked.
+func (st *Store) QueueUnchanged(b *pgx.Batch) {
+	b.Queue("select where "+replacedSQL(1), st.table.OID, st.table.File, st.table.SQL).Query(func(rows pgx.Rows) error {
+		if rows.Next() {
+			return ErrReplaced
+		}
+		return rows.Err()
+	})
+}
