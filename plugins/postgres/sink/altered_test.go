@@ -107,3 +107,21 @@ func TestAnUnloggedPartitionThatIsAddedGetsNoRow(t *testing.T) {
 	wantFatal(t, h.failure(), "high is unlogged")
 	r.want("select count(*) from orders", "5")
 }
+
+func TestWhatMaySplitATableIsWarnedOf(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ table, change, want string }{
+		"table":  {"moved", "alter table $T rename to old", `was dropped or renamed.*"moved"`},
+		"column": {"respelled", "alter table $T rename amount to total", `adding "amount" to table "public"."respelled", beside "total", which`},
+		"schema": {"shadowed_{topic}", "create schema authorization current_user", `write table = "public.shadowed_{topic}"`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newTypedRig(t, "append")
+			r.table = c.table
+			r.start(streamA).write(0, puts(0, 5)...)
+			r.query(c.change)
+			r.start(streamA).write(5, puts(5, 10)...)
+			waits.await(t, c.want)
+		})
+	}
+}

@@ -3,6 +3,7 @@ package sink
 import (
 	"cmp"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -109,6 +110,6 @@ func (s *Sink) Configure(in sdk.Settings) (sdk.Capabilities, sdk.Diagnostics) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.cfg = &config{set, dial, name, typed, newTroubles(set)}
+	s.cfg = &config{set, dial, name, typed, newTroubles(set), new(sync.Map)}
 	return s.cfg.capabilities(), diags
 }

@@ -40,6 +40,7 @@ type config struct {
 	name     pgx.Identifier
 	typed    *typedtable.Config // nil for a raw sink
 	troubles troubles
+	found    *sync.Map // the tables to which the search path has led
 }
 
 // New returns a sink that is not configured.
@@ -99,6 +100,7 @@ func (c *config) open(ctx context.Context) (*opened, error) {
 		pgdial.Discard(conn)
 		return nil, fmt.Errorf("prepare %s: %w", c.dial.TargetOf(o.conn), err)
 	}
+	c.warnOfNamesake(ctx, o)
 	return o, nil
 }
 

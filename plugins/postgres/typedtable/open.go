@@ -3,6 +3,7 @@ package typedtable
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"strings"
 
 	"github.com/jackc/pgx/v5"
@@ -102,12 +103,18 @@ func (w *Writer) missingSQL(ctx context.Context, t *target) (string, error) {
 	case rel == nil && !w.cfg.Create:
 		return "", sdk.Errorf(sdk.KindFatal, "", "there is none. Set create_table = true, or run: %s", t.createSQL()+sides)
 	case rel == nil:
+		if sides == "" {
+			t.warnOfNewTable()
+		}
 		return t.createSQL() + sides, nil
 	case !rel.isTable:
 		return "", sdk.Errorf(sdk.KindFatal, "", "it is not a table")
 	case rel.isRaw():
 		return "", sdk.Errorf(sdk.KindFatal, "", "it holds raw records and cannot become a typed table; remove mode, or choose another table")
 	default:
+		if hint := t.renameHint(rel); hint != "" {
+			slog.Warn(hint)
+		}
 		return strings.TrimSpace(t.extendSQL(rel) + sides), nil
 	}
 }
