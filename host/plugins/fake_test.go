@@ -89,7 +89,8 @@ func writeFile(t *testing.T, dir, name, content string) File {
 type fakeSettings struct {
 	Password string `json:"password"`
 	Mode     string `json:"mode"`
-	Mark     string `json:"mark"` // a file to write to when a session ends
+	Mark     string `json:"mark"`  // a file to write to when a session ends
+	Needs    string `json:"needs"` // a file without which the settings are rejected
 	Records  int    `json:"records"`
 	Size     int    `json:"size"`
 }
@@ -109,6 +110,9 @@ func parse(s sdk.Settings) (f fakeSettings, diags sdk.Diagnostics) {
 	}
 	if f.Mode == "refuse" {
 		diags.Errorf("mode", "unknown mode", "use another")
+	}
+	if _, err := os.Stat(f.Needs); f.Needs != "" && err != nil {
+		diags.Errorf("needs", "no file", err.Error())
 	}
 	return f, diags
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/twg-io/twg/sdk"
@@ -72,7 +73,7 @@ func (s *Supervisor) restart(ctx context.Context, idle bool) *Process {
 	p, caps, diags := c.Process, c.caps, c.diags
 	switch {
 	case err == nil && diags.HasErrors():
-		err = sdk.Errorf(sdk.KindFatal, "configure plugin "+s.spec.File.Path, "it now rejects settings that it accepted earlier: %s", firstError(diags))
+		err = s.rejection(diags)
 	case err == nil && !sameCapabilities(caps, s.caps):
 		p.Kill()
 		p, err = nil, sdk.Errorf(sdk.KindFatal, "restart plugin "+s.spec.File.Path, "its capabilities have changed; check the pipeline again with twg validate")
@@ -93,6 +94,16 @@ func (s *Supervisor) restart(ctx context.Context, idle bool) *Process {
 	return p
 }
 
+// rejection may pass: the settings can name a file that is just being replaced.
+func (s *Supervisor) rejection(diags sdk.Diagnostics) error {
+	err := sdk.Errorf(sdk.KindRetryable, "configure plugin "+s.spec.File.Path, "it now rejects settings that it accepted earlier: %s", firstError(diags))
+	if time.Since(s.warned) >= time.Minute {
+		s.warned = time.Now()
+		s.spec.Options.logger().Warn("a plugin cannot be started again; still trying", "plugin", s.spec.File.Name, "error", err)
+	}
+	return err
+}
+
 // sameCapabilities compares the capabilities that a pipeline is validated against.
 func sameCapabilities(a, b sdk.Capabilities) bool {
 	return a.Position == b.Position && a.Origin == b.Origin && a.Durable == b.Durable && a.DurableFlush == b.DurableFlush && a.Replayable == b.Replayable &&
@@ -103,7 +114,7 @@ func sameCapabilities(a, b sdk.Capabilities) bool {
 func firstError(diags sdk.Diagnostics) string {
 	for _, d := range diags {
 		if d.Severity == sdk.SeverityError {
-			return d.Summary
+			return strings.TrimSpace(d.Summary + ". " + d.Detail)
 		}
 	}
 	return "nothing"

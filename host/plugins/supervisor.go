@@ -27,6 +27,8 @@ type Supervisor struct {
 	stop  context.CancelCauseFunc
 	ended chan struct{}
 
+	warned time.Time // of rejected settings; only run uses it
+
 	mu      sync.Mutex
 	current state
 	changed chan struct{} // closed and replaced when now changes

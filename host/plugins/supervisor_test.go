@@ -182,6 +182,21 @@ func TestDiagnosticsWithErrorsLeaveNothingRunning(t *testing.T) {
 	}
 }
 
+func TestAPluginComesBackWithTheFileThatItsSettingsName(t *testing.T) {
+	needed := t.TempDir()
+	s := supervise(t, "sink", fakeSettings{Needs: needed}, Options{}, quick)
+	os.Remove(needed)
+	syscall.Kill(s.Status().PID, syscall.SIGKILL)
+	eventually(t, 10*time.Second, "the status names the file", func() bool {
+		last := s.Status().Last
+		return last != nil && strings.Contains(last.Error(), "stat "+needed)
+	})
+	os.Mkdir(needed, 0o700)
+	if _, err := s.Sink().Open(t.Context(), newHostSession(1).Session); err != nil {
+		t.Error(err)
+	}
+}
+
 // A plugin whose file has gone cannot be started again: that is said, not
 // tried for ever.
 func TestAPluginThatCannotComeBackIsFatal(t *testing.T) {
