@@ -52,17 +52,44 @@ func TestTokenIsSharedAndRenewed(t *testing.T) {
 		if got, err := i.token(t.Context()); got != step.want || (err != nil) != (got == "") {
 			t.Errorf("%+v: %q, %v", step, got, err)
 		}
+		i.accepted()
+	}
+}
+
+func TestATokenThatNoBrokerAcceptsIsReplaced(t *testing.T) {
+	var issued atomic.Int32
+	s := &SASL{TokenURL: serve(t, func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		fmt.Fprintf(w, `{"access_token":"t%d","expires_in":3600}`, issued.Add(1))
+	})}
+	i := s.issuer()
+	const refusal = `{"status":"invalid_token"}`
+	for _, step := range []struct {
+		second       int64
+		want, answer string
+	}{{0, "t1", ""}, {60, "t1", refusal}, {65, "t1", refusal}, {70, "t2", refusal}, {75, "t2", ""}, {200, "t2", ""}} {
+		i.now = func() time.Time { return time.Unix(step.second, 0) }
+		session, sent, err := s.issuedBy(i).Authenticate(t.Context(), "")
+		if err == nil {
+			_, _, err = session.Challenge([]byte(step.answer))
+		}
+		if err != nil || !strings.Contains(string(sent), "Bearer "+step.want) {
+			t.Errorf("%+v: sent %q, %v", step, sent, err)
+		}
 	}
 }
 
 func TestIssuerErrorsShowNoSecret(t *testing.T) {
-	const hangUp = 0
-	for status, want := range map[int]error{200: ErrCredentials, 400: ErrCredentials, 401: ErrCredentials, 429: ErrIssuerDown, 503: ErrIssuerDown, hangUp: ErrIssuerDown} {
+	const hangUp, cut = 0, http.StatusCreated
+	for status, want := range map[int]error{200: ErrCredentials, 400: ErrCredentials, 401: ErrCredentials, 408: ErrIssuerDown, cut: ErrIssuerDown, 429: ErrIssuerDown, 503: ErrIssuerDown, hangUp: ErrIssuerDown} {
 		url := serve(t, func(w http.ResponseWriter, _ *http.Request) {
 			if status == hangUp {
 				panic(http.ErrAbortHandler)
 			}
 			w.Header().Set("Content-Type", "application/json")
+			if status == cut {
+				w.Header().Set("Content-Length", "1000")
+			}
 			w.WriteHeader(status)
 			fmt.Fprint(w, `{"error_description":"hush is wrong"}`)
 		})
