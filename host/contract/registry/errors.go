@@ -45,7 +45,7 @@ func classify(answer *sr.ResponseError) (advice string, kind error) {
 	case transient(status):
 		return "", ErrUnavailable
 	case status == http.StatusUnauthorized || status == http.StatusForbidden:
-		return "; check the credentials and their permissions", ErrRejected
+		return "; check the credentials and their permissions, and restart twg if the password or token has changed", ErrRejected
 	}
 	return "; check that the url is that of a registry with Confluent's API", ErrRejected
 }

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"sync"
+	"time"
 )
 
 // keyring holds the last usable certificates, because files are not replaced in
@@ -32,6 +33,9 @@ func (k *keyring) forPeer(*tls.ClientHelloInfo) (*tls.Config, error) {
 	config, err := k.renew()
 	if err != nil {
 		k.warn("a TLS file is unusable; what it last held stays in use", "error", err)
+	}
+	if leaf := config.Certificates[0].Leaf; leaf != nil && time.Now().After(leaf.NotAfter) {
+		k.warn("the server certificate has expired; renew it", "expired", leaf.NotAfter.Format(time.RFC3339))
 	}
 	return config, nil
 }

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 )
 
 type identity struct{ cert, key string }
@@ -66,6 +68,22 @@ func TestCertificatesAreRenewedWithoutARestart(t *testing.T) {
 		}
 	}
 	h.awaitLog("tls.cert_file and tls.key_file are no pair")
+}
+
+func TestAnExpiredCertificateIsWarnedOf(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		id, warnings := newIdentity(t), 0
+		config, err := serverConfig(&TLS{CertFile: writeFile(t, t.TempDir()+"/cert", id.cert), Key: id.key}, func(string, ...any) { warnings++ })
+		for want := 0; err == nil && want < 2; want++ {
+			if _, err = config.GetConfigForClient(nil); warnings != want {
+				t.Errorf("%d warnings, want %d", warnings, want)
+			}
+			<-time.After(2 * time.Hour)
+		}
+		if err != nil {
+			t.Error(err)
+		}
+	})
 }
 
 func TestUnusableFilesFailTheStart(t *testing.T) {
