@@ -191,7 +191,9 @@ func TestAPluginComesBackWithTheFileThatItsSettingsName(t *testing.T) {
 		last := s.Status().Last
 		return last != nil && strings.Contains(last.Error(), "stat "+needed)
 	})
-	os.Mkdir(needed, 0o700)
+	if err := os.Mkdir(needed, 0o700); err != nil {
+		t.Fatal(err)
+	}
 	if _, err := s.Sink().Open(t.Context(), newHostSession(1).Session); err != nil {
 		t.Error(err)
 	}
