@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"log/slog"
 
 	"github.com/twg-io/twg/plugins/parquet/disk"
 	"github.com/twg-io/twg/plugins/parquet/footer"
@@ -25,15 +26,42 @@ func (l *Log) Folder() parts.Folder { return l.files.Folder }
 func (l *Log) Pieces(ctx context.Context, ws []sdk.Window) ([][]parts.Piece, error) {
 	out := make([][]parts.Piece, len(ws))
 	err := l.log.Current(ctx, func() error {
-		if err := l.findFiles(ctx); err != nil {
+		if err := l.findFiles(ctx); err != nil || l.fillIn(out, ws) == nil {
 			return err
 		}
-		for i, w := range ws {
-			out[i] = l.files.Within(w.Stream, l.st.peek(w.Stream).Set.HeldWithin(coverage.Interval{From: w.From, Next: w.Next})...)
+		if err := l.listFiles(ctx); err != nil { // a file may have come back
+			return err
+		}
+		if w := l.fillIn(out, ws); w != nil {
+			slog.Warn("rows cannot be replayed until their files are restored", "dir", l.Path(), "stream", w.Stream.String(), "missing_or_pruned", l.files.Gaps())
 		}
 		return nil
 	})
 	return out, linklog.OpError("look for files in "+l.Path(), err)
+}
+
+// fillIn finds each window's pieces, and returns a window that lacks some, if any does.
+func (l *Log) fillIn(out [][]parts.Piece, ws []sdk.Window) (lacking *sdk.Window) {
+	for i, w := range ws {
+		var whole bool
+		if out[i], whole = l.piecesOf(w.Stream, coverage.Interval{From: w.From, Next: w.Next}); !whole {
+			lacking = &w
+		}
+	}
+	return lacking
+}
+
+// piecesOf also reports whether files were found for all that is held. The log is locked.
+func (l *Log) piecesOf(s sdk.Stream, within coverage.Interval) (_ []parts.Piece, whole bool) {
+	held := l.st.peek(s).Set.HeldWithin(within)
+	pieces, lacked := l.files.Within(s, held...), int64(0)
+	for _, i := range held {
+		lacked += i.Next - i.From
+	}
+	for _, p := range pieces {
+		lacked -= p.Next - p.From
+	}
+	return pieces, lacked == 0
 }
 
 // findFiles lists the directory only after a checkpoint, with which every merge and
@@ -90,7 +118,7 @@ func (l *Log) removeBelow(ctx context.Context, n uint64) error {
 		}
 	}
 	if len(merged) > 0 {
-		if _, err := l.Folder().Heal(); err != nil {
+		if _, err := l.Heal(ctx); err != nil {
 			return err
 		}
 		if err := l.Folder().Remove(merged); err != nil {

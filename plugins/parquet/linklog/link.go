@@ -46,10 +46,7 @@ func (l *Log[C]) isThere(n uint64, c C) (bool, error) {
 // guard makes sure, after n was linked, that no one had used the number
 // before and removed it.
 func (l *Log[C]) guard(n uint64) error {
-	gone, err := l.gone()
-	if gone == nil && err == nil {
-		gone, err = l.relinked()
-	}
+	gone, err := l.replaced()
 	if gone != nil {
 		l.takeBack(n)
 		err = gone
@@ -58,6 +55,14 @@ func (l *Log[C]) guard(n uint64) error {
 		return l.breakWith(err)
 	}
 	return nil
+}
+
+// replaced is gone that does not go by the name alone.
+func (l *Log[C]) replaced() (gone, err error) {
+	if gone, err = l.gone(); gone != nil || err != nil {
+		return gone, err
+	}
+	return l.relinked()
 }
 
 // relinked notices that the newest commit that was read is gone although its name

@@ -33,7 +33,8 @@ func (l *Log[C]) refresh(ctx context.Context) error {
 }
 
 func (l *Log[C]) readOn(ctx context.Context) error {
-	for {
+	// Since the last call, a mount may have put another log with the same names here.
+	for check := l.replaced; ; check = l.gone {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
@@ -46,7 +47,7 @@ func (l *Log[C]) readOn(ctx context.Context) error {
 			return err
 		}
 		// What was read may be a sleeper's, which takes it back.
-		if gone, err := l.gone(); gone != nil || err != nil {
+		if gone, err := check(); gone != nil || err != nil {
 			return l.breakWith(errors.Join(gone, err))
 		}
 		if err := l.apply(c); err != nil {

@@ -40,7 +40,13 @@ func Open(ctx context.Context, root disk.Dir) (d Directory, _ error) {
 // OpenRaw opens a directory that is raw or empty.
 func OpenRaw(ctx context.Context, root disk.Dir) (Directory, error) {
 	log, err := dirlog.Open(ctx, root)
-	return Directory{Log: log}, err
+	if err == nil {
+		err = log.CheckMerged(ctx)
+	}
+	if err != nil {
+		return Directory{}, err
+	}
+	return Directory{Log: log}, nil
 }
 
 // OpenTyped opens a directory that is typed or empty.
@@ -93,12 +99,19 @@ func (d Directory) Heal(ctx context.Context) (removed int, err error) {
 	}
 	folders, err := d.folders()
 	for _, f := range folders {
-		n, failed := f.Heal()
+		n, failed := d.healFolder(ctx, f)
 		if removed += n; !errors.Is(failed, parts.ErrGone) { // a live merge has gone further
 			err = errors.Join(err, failed)
 		}
 	}
 	return removed, err
+}
+
+func (d Directory) healFolder(ctx context.Context, f folder) (int, error) {
+	if d.Tables == nil {
+		return d.Log.Heal(ctx)
+	}
+	return f.Heal(nil)
 }
 
 // MergedUpTo is the newest commit that a merged file has.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/twg-io/twg/plugins/parquet/disk"
 	"github.com/twg-io/twg/plugins/parquet/footer"
@@ -16,6 +17,19 @@ func (x *Index) Entries() []*Entry {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	return x.entries
+}
+
+// Gaps names the first few stretches of numbers that no part has.
+func (x *Index) Gaps() string {
+	var gaps []string
+	next := uint64(1)
+	for _, e := range x.Entries() {
+		if last := e.Part.First - 1; last >= next && len(gaps) < 5 {
+			gaps = append(gaps, x.Folder.Name(Part{next, last, last > next}))
+		}
+		next = e.Part.Last + 1
+	}
+	return strings.Join(gaps, " ")
 }
 
 // Streams are those that some part holds positions of, sorted.

@@ -7,9 +7,14 @@ import (
 	"github.com/twg-io/twg/plugins/parquet/footer"
 )
 
+// Consent lets all files within a merged one's range go, although it lacks some of
+// their spans, or says why none may.
+type Consent func(merged Part, lacked []footer.Span) error
+
 // Heal removes what a merge that died has left behind, and counts the parts among it.
 // It needs no lock: beside a merge that lives it does what that is about to do.
-func (f Folder) Heal() (removed int, _ error) {
+// Without consent, a file stays unless the merged one has all its spans.
+func (f Folder) Heal(consent Consent) (removed int, _ error) {
 	l, err := f.List()
 	if err != nil {
 		return 0, err
@@ -18,7 +23,7 @@ func (f Folder) Heal() (removed int, _ error) {
 		_, _ = f.Dir.RemoveStale(name) // it only takes room
 	}
 	for _, p := range l.Live {
-		n, err := f.removeLeftovers(p, l.Leftovers[p])
+		n, err := f.removeLeftovers(p, l.Leftovers[p], consent)
 		if err != nil {
 			return removed, err
 		}
@@ -28,7 +33,7 @@ func (f Folder) Heal() (removed int, _ error) {
 }
 
 // removeLeftovers makes sure first that the merged file is sound and durable.
-func (f Folder) removeLeftovers(merged Part, leftovers []Part) (int, error) {
+func (f Folder) removeLeftovers(merged Part, leftovers []Part, consent Consent) (int, error) {
 	if len(leftovers) == 0 {
 		return 0, nil
 	}
@@ -37,10 +42,12 @@ func (f Folder) removeLeftovers(merged Part, leftovers []Part) (int, error) {
 		return 0, err
 	}
 	defer file.Close()
-	if file.Footer.Typed != nil {
-		if leftovers, err = f.contained(leftovers, file.Footer); len(leftovers) == 0 {
-			return 0, err
-		}
+	spare, lacked, err := f.contained(leftovers, file.Footer)
+	if err == nil && consent != nil {
+		spare, err = leftovers, consent(merged, lacked)
+	}
+	if err != nil || len(spare) == 0 {
+		return 0, err
 	}
 	if err := footer.CheckBody(file, file.Size()); err != nil {
 		return 0, f.Damaged(merged, err)
@@ -48,22 +55,24 @@ func (f Folder) removeLeftovers(merged Part, leftovers []Part) (int, error) {
 	if err := f.SyncAnew(); err != nil {
 		return 0, err
 	}
-	return len(leftovers), f.Remove(leftovers)
+	return len(spare), f.Remove(spare)
 }
 
 // contained leaves out a file that was away during the merge and has been put back.
 // The numbers in a typed folder have gaps, so its name cannot tell.
-func (f Folder) contained(leftovers []Part, merged *footer.Footer) (out []Part, _ error) {
+func (f Folder) contained(leftovers []Part, merged *footer.Footer) (out []Part, lacked []footer.Span, _ error) {
 	held := Held{}
 	held.Add(merged.Spans...)
 	for _, p := range leftovers {
-		foot, err := f.Footer(p)
-		if err != nil && !errors.Is(err, ErrGone) {
-			return nil, err
-		}
-		if err == nil && !slices.ContainsFunc(foot.Spans, held.Lacks) {
+		switch foot, err := f.Footer(p); {
+		case errors.Is(err, ErrGone):
+		case err != nil:
+			return nil, nil, err
+		case foot.Kind != footer.Checkpoint && slices.ContainsFunc(foot.Spans, held.Lacks):
+			lacked = append(lacked, foot.Spans...)
+		default:
 			out = append(out, p)
 		}
 	}
-	return out, nil
+	return out, lacked, nil
 }

@@ -9,16 +9,21 @@ import (
 	"github.com/twg-io/twg/plugins/parquet/disk"
 )
 
-func TestAStartWarnsOfDamagedTables(t *testing.T) {
+func hearLog(t *testing.T) *strings.Builder {
 	var said strings.Builder
-	defer slog.SetDefault(slog.New(slog.NewTextHandler(os.Stderr, nil)))
+	t.Cleanup(func() { slog.SetDefault(slog.New(slog.NewTextHandler(os.Stderr, nil))) })
 	slog.SetDefault(slog.New(slog.NewTextHandler(&said, nil)))
+	return &said
+}
+
+func TestAStartWarnsOfDamagedTables(t *testing.T) {
+	said := hearLog(t)
 	w := world{t, disk.NewMem(), true}
 	w.start().fill(0, 6, 12, 18)
 	files := w.names("a")
 	w.mem.Delete("a/" + files[1])
 	if w.start().fill(18, 24); said.Len() > 0 {
-		t.Fatalf("retention is no damage: %s", &said)
+		t.Fatalf("retention is no damage: %s", said)
 	}
 	w.mem.Put("a/"+files[2], nil)
 	w.mem.Put("a/"+files[3], []byte("PAR1"))

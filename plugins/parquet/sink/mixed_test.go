@@ -1,0 +1,84 @@
+package sink
+
+import (
+	"cmp"
+	"strings"
+	"testing"
+
+	"github.com/twg-io/twg/plugins/parquet/dirlog"
+	"github.com/twg-io/twg/plugins/parquet/disk"
+	"github.com/twg-io/twg/sdk"
+)
+
+func TestAnotherLogsMergedFileCostsNoRow(t *testing.T) {
+	other := world{t, disk.NewMem(), false}
+	other.must(other.start().fill(0, 1, 2, 3).merge())
+	merged := other.names("")[0]
+	for name, checkpoint := range map[string]bool{"ahead of the log": false, "behind a checkpoint": true} {
+		t.Run(name, func(t *testing.T) {
+			w := world{t, disk.NewMem(), false}
+			a := w.start().fill(0, 3, 6, 9, 12)
+			if checkpoint {
+				w.must(a.Sink.dir.Log.Links().AppendCheckpoint(t.Context()))
+			}
+			w.mem.Put(merged, other.mem.Bytes(merged))
+			w.fails(a.merge(), merged+" does not belong")
+			if err := w.start().write(0, 12); !checkpoint {
+				w.fails(err, merged+" does not belong")
+			}
+			w.mem.Delete(merged)
+			w.must(w.holds(0, 12))
+		})
+	}
+}
+
+func TestAMergedFileWithoutItsLogIsRefused(t *testing.T) {
+	w := world{t, disk.NewMem(), false}
+	w.must(w.start().fill(0, 1, 2, 3).merge())
+	w.mem.Delete(dirlog.FileName(4))
+	w.fails(w.start().write(0, 9), "does not belong")
+	w.hasFiles("", "1-3")
+}
+
+func TestAFileThatWasAwayIsNamedAndReplayedOnceItIsBack(t *testing.T) {
+	w, said, name := world{t, disk.NewMem(), false}, hearLog(t), dirlog.FileName(2)
+	a := w.start().fill(0, 1, 2, 3)
+	content := w.mem.Bytes(name)
+	w.mem.Delete(name)
+	w.must(samePositions("replayed", got(a.replayed()), []int64{0, 2}))
+	w.mem.Put(name, content)
+	w.must(samePositions("replayed", got(a.replayed()), count(0, 3)))
+	if strings.Count(said.String(), name) != 1 {
+		t.Errorf("want one warning of %s: %s", name, said)
+	}
+}
+
+func TestALogThatIsMountedOverAnotherIsReadAnew(t *testing.T) {
+	w, mounted := world{t, disk.NewMem(), false}, world{t, disk.NewMem(), false}
+	a := w.start().fill(0, 9)
+	mounted.start().fill(0, 1, 2, 3)
+	for _, name := range mounted.names("") {
+		w.mem.Put(name, mounted.mem.Bytes(name))
+	}
+	held, err := a.Held(t.Context(), []sdk.Stream{streamA})
+	if err != nil || held[0].Set.FirstHole() != 3 {
+		t.Fatalf("holds %+v, %v", held, err)
+	}
+	w.must(cmp.Or(a.write(0, 9), w.holds(0, 9)))
+}
+
+func TestAStartWarnsOfATableThatIsBehindItsLog(t *testing.T) {
+	w, said := world{t, disk.NewMem(), true}, hearLog(t)
+	w.must(w.start().fill(0, 6, 12).merge())
+	if w.start().fill(12, 18); said.Len() > 0 {
+		t.Fatalf("merged files are not missing: %s", said)
+	}
+	newest := w.names("a")[2]
+	w.mem.Delete("a/" + newest)
+	for range 2 { // the second time, a newer file follows it
+		said.Reset()
+		if w.start().fill(18, 24); !strings.Contains(said.String(), "files=1") || !strings.Contains(said.String(), newest) {
+			t.Errorf("want a warning of %s: %s", newest, said)
+		}
+	}
+}
