@@ -73,7 +73,7 @@ func (s *Supervisor) restart(ctx context.Context, idle bool) *Process {
 	p, caps, diags := c.Process, c.caps, c.diags
 	switch {
 	case err == nil && diags.HasErrors():
-		err = s.rejection(diags)
+		err = sdk.Errorf(sdk.KindRetryable, "configure plugin "+s.spec.File.Path, "it now rejects settings that it accepted earlier: %s", firstError(diags))
 	case err == nil && !sameCapabilities(caps, s.caps):
 		p.Kill()
 		p, err = nil, sdk.Errorf(sdk.KindFatal, "restart plugin "+s.spec.File.Path, "its capabilities have changed; check the pipeline again with twg validate")
@@ -84,6 +84,11 @@ func (s *Supervisor) restart(ctx context.Context, idle bool) *Process {
 	}
 	s.set(func(st *state) {
 		st.proc = p
+		if !diags.HasErrors() {
+			st.rejected = time.Time{}
+		} else if st.rejected.IsZero() {
+			st.rejected = time.Now()
+		}
 		if !idle || err != nil {
 			st.restarts++
 		}
@@ -92,16 +97,6 @@ func (s *Supervisor) restart(ctx context.Context, idle bool) *Process {
 		}
 	})
 	return p
-}
-
-// rejection may pass: the settings can name a file that is just being replaced.
-func (s *Supervisor) rejection(diags sdk.Diagnostics) error {
-	err := sdk.Errorf(sdk.KindRetryable, "configure plugin "+s.spec.File.Path, "it now rejects settings that it accepted earlier: %s", firstError(diags))
-	if time.Since(s.warned) >= time.Minute {
-		s.warned = time.Now()
-		s.spec.Options.logger().Warn("a plugin cannot be started again; still trying", "plugin", s.spec.File.Name, "error", err)
-	}
-	return err
 }
 
 // sameCapabilities compares the capabilities that a pipeline is validated against.

@@ -27,8 +27,6 @@ type Supervisor struct {
 	stop  context.CancelCauseFunc
 	ended chan struct{}
 
-	warned time.Time // of rejected settings; only run uses it
-
 	mu      sync.Mutex
 	current state
 	changed chan struct{} // closed and replaced when now changes
@@ -40,7 +38,19 @@ type state struct {
 	restarts   int
 	last       error     // why the last process ended or did not start
 	down, next time.Time // when the last process ended, and when the next starts
+	rejected   time.Time // since when each start has rejected the settings
 	fatal      bool      // no other will be started
+}
+
+// rejectionPatience is for settings that name a file which is just being replaced. Restarts
+// go on after it, for the callers that outlive a fatal error, as a secondary does.
+const rejectionPatience = 5 * time.Minute
+
+func (st state) rejection() error {
+	if time.Since(st.rejected) < rejectionPatience {
+		return st.last
+	}
+	return sdk.Errorf(sdk.KindFatal, "", "%v", st.last)
 }
 
 var errStopped = errors.New("the plugin has been stopped")
@@ -85,6 +95,8 @@ func (s *Supervisor) awaitProcess(ctx context.Context) (*Process, error) {
 		switch {
 		case st.fatal:
 			return nil, st.last
+		case !st.rejected.IsZero():
+			return nil, st.rejection()
 		case st.proc != nil && running(st.proc):
 			return st.proc, nil
 		}

@@ -191,9 +191,16 @@ func TestAPluginComesBackWithTheFileThatItsSettingsName(t *testing.T) {
 		last := s.Status().Last
 		return last != nil && strings.Contains(last.Error(), "stat "+needed)
 	})
+	for _, want := range []sdk.Kind{sdk.KindRetryable, sdk.KindFatal} {
+		if _, err := s.Sink().Open(t.Context(), newHostSession(1).Session); err == nil || sdk.KindOf(err) != want {
+			t.Errorf("got %v, want an error that is %s", err, want)
+		}
+		s.set(func(st *state) { st.rejected = st.rejected.Add(-rejectionPatience) })
+	}
 	if err := os.Mkdir(needed, 0o700); err != nil {
 		t.Fatal(err)
 	}
+	eventually(t, 10*time.Second, "it runs again", func() bool { return s.Status().PID != 0 })
 	if _, err := s.Sink().Open(t.Context(), newHostSession(1).Session); err != nil {
 		t.Error(err)
 	}
