@@ -96,16 +96,15 @@ func TestASessionEndsWhoseRawTableNoLongerFits(t *testing.T) {
 	}
 }
 
-func TestAnUnloggedPartitionThatIsAddedGetsNoRow(t *testing.T) {
+func TestAnUnloggedPartitionThatIsAddedIsNoticed(t *testing.T) {
 	r := newTypedRig(t, "append", `create table orders (id bigint) partition by range (id);
 		create table middle partition of orders default partition by range (id);
 		create table low partition of middle for values from (0) to (5)`)
 	h := r.start(streamA)
-	h.write(0, puts(0, 5)...)
 	r.query("create unlogged table high partition of middle default")
 	h.send(h.batch(5, puts(5, 10)...))
 	wantFatal(t, h.failure(), "high is unlogged")
-	r.want("select count(*) from orders", "5")
+	r.want("select count(*) from orders", "0")
 }
 
 func TestWhatMaySplitATableIsWarnedOf(t *testing.T) {

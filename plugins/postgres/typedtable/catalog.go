@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -60,14 +61,25 @@ const signatureSQL = `encode(sha256(textsend(concat_ws(' ', c.oid, c.relpersiste
 const unloggedPartitionSQL = `exists (with recursive tree (id) as (select c.oid union all select inhrelid from tree join pg_inherits on inhparent = id)
 	select from tree where (select relpersistence from pg_class where oid = id) <> 'p')`
 
+// walkEvery spares most transactions that check, whose cost grows with the partitions.
+const walkEvery = 5 * time.Second
+
+func (w *Writer) partitionsDue(t *target) bool {
+	due := t.rel.partitioned && time.Since(w.walked[t.name]) >= walkEvery
+	if due {
+		w.walked[t.name] = time.Now()
+	}
+	return due
+}
+
 // wordAltered is in the error of pinSQL, whatever the server's language.
 const wordAltered = "twg: table altered"
 
 // pinSQL keeps a table as it is until the transaction ends, and fails unless that
 // is how it was described.
-func (r *relation) pinSQL(name string) string {
+func (r *relation) pinSQL(name string, withPartitions bool) string {
 	same := fmt.Sprintf("%s = '%s'", signatureSQL, r.signature)
-	if r.partitioned {
+	if withPartitions {
 		same += " and not " + unloggedPartitionSQL
 	}
 	return fmt.Sprintf("lock table only %s in row exclusive mode; select (case when %s then '1' else '%s' end)::integer from pg_class c where c.oid = %s::regclass; ",

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"slices"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -20,6 +21,7 @@ type Writer struct {
 	store   *pgstore.Store
 	routes  map[route]*target
 	targets map[string]*target
+	walked  map[string]time.Time // when each table's partitions were checked
 
 	// pending are statements that travel with the next ones, to save a round trip.
 	pending string
@@ -32,7 +34,7 @@ type Writer struct {
 // have been resolved.
 func NewWriter(cfg Config, conn *pgx.Conn, store *pgstore.Store) *Writer {
 	cfg.examined = cmp.Or(cfg.examined, &examined{})
-	return &Writer{cfg: cfg, conn: conn, store: store, routes: map[route]*target{}, targets: map[string]*target{}}
+	return &Writer{cfg: cfg, conn: conn, store: store, routes: map[route]*target{}, targets: map[string]*target{}, walked: map[string]time.Time{}}
 }
 
 // Forget has every table examined again before it is written.
@@ -87,7 +89,7 @@ func (w *Writer) begin(k *work, alone bool) {
 	w.stages = 0
 	w.pending = fmt.Sprintf("begin isolation level read committed; set local jit = off; select %s(%d, %d); ", lock, turnLock, crc32.ChecksumIEEE([]byte(w.cfg.Pattern.String()))>>1)
 	for _, t := range k.targets {
-		w.pending += t.rel.pinSQL(t.name)
+		w.pending += t.rel.pinSQL(t.name, w.partitionsDue(t))
 	}
 }
 
