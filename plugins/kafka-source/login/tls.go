@@ -37,7 +37,7 @@ func (t *TLS) flaw() string {
 	switch {
 	case t.CA != "" && t.CAFile != "", t.Cert != "" && t.CertFile != "", t.Key != "" && t.KeyFile != "":
 		return "Give each of ca, cert and key either as text or as a file, not both."
-	case strings.Contains(t.CAFile+t.CertFile+t.KeyFile, "-----BEGIN"):
+	case strings.Contains(t.CAFile+t.CertFile+t.KeyFile, "-----BEGIN"), strings.HasPrefix(t.KeyFile, "LS0tLS1CRUdJ"): // the same in base64
 		return "ca_file, cert_file and key_file take a path, not the file's content. Remove file()."
 	case (t.Cert+t.CertFile == "") != (t.Key+t.KeyFile == ""):
 		return "A client certificate needs its key. Set both cert_file and key_file (or cert and key), or neither."

@@ -23,7 +23,7 @@ type keyring struct {
 func serverConfig(set *TLS, warn func(string, ...any)) (*tls.Config, error) {
 	k := &keyring{set: set, warn: warn}
 	config, err := k.renew()
-	if err == nil && set.CertFile+set.KeyFile+set.ClientCAFile != "" {
+	if err == nil {
 		config.GetConfigForClient = k.forPeer
 	}
 	return config, err
@@ -44,6 +44,9 @@ func (k *keyring) forPeer(*tls.ClientHelloInfo) (*tls.Config, error) {
 func (k *keyring) renew() (*tls.Config, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
+	if k.pair != nil && k.set.CertFile+k.set.KeyFile+k.set.ClientCAFile == "" {
+		return k.config(), nil
+	}
 	pair, badPair := k.set.pair()
 	authorities, badAuthorities := k.set.authorities()
 	k.pair, k.authorities = cmp.Or(pair, k.pair), cmp.Or(authorities, k.authorities)

@@ -73,7 +73,7 @@ func TestCertificatesAreRenewedWithoutARestart(t *testing.T) {
 func TestAnExpiredCertificateIsWarnedOf(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		id, warnings := newIdentity(t), 0
-		config, err := serverConfig(&TLS{CertFile: writeFile(t, t.TempDir()+"/cert", id.cert), Key: id.key}, func(string, ...any) { warnings++ })
+		config, err := serverConfig(&TLS{Cert: id.cert, Key: id.key}, func(string, ...any) { warnings++ })
 		for want := 0; err == nil && want < 2; want++ {
 			if _, err = config.GetConfigForClient(nil); warnings != want {
 				t.Errorf("%d warnings, want %d", warnings, want)

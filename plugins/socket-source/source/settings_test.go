@@ -44,6 +44,7 @@ func TestDiagnostics(t *testing.T) {
 		{"127.0.0.1:9", `,"tls":{"cert_file":"a","key_file":"-----BEGIN hush"}`, "tls", false},
 		{"127.0.0.1:9", `,"tls":{"cert_file":"a","key_file":"b","client_ca":"c"}`, "tls", false},
 		{"10.0.0.1:9", `,"allow_remote":true,"tls":{"cert_file":"a","key_file":"b","client_ca_file":"c"}`, "", true},
+		{"127.0.0.1:9", `,"tls":{"cert_file":"a","key_file":"LS0tLS1CRUdJTiBhush"}`, "tls", false},
 		{"127.0.0.1:9", `,"unix_mode":"0999"`, "unix_mode", false},
 	} {
 		_, diags := New(nil).Configure(sdk.NewSettings(fmt.Appendf(nil, good, c.listen, c.more)))

@@ -25,7 +25,7 @@ func (t *TLS) flaw() string {
 	switch {
 	case t.Cert != "" && t.CertFile != "", t.Key != "" && t.KeyFile != "", t.ClientCA != "" && t.ClientCAFile != "":
 		return "Give each of cert, key and client_ca either as text or as a file, not both."
-	case strings.Contains(t.CertFile+t.KeyFile+t.ClientCAFile, "-----BEGIN"):
+	case strings.Contains(t.CertFile+t.KeyFile+t.ClientCAFile, "-----BEGIN"), strings.HasPrefix(t.KeyFile, "LS0tLS1CRUdJ"): // the same in base64
 		return "cert_file, key_file and client_ca_file take a path, not the file's content. Remove file()."
 	case t.Cert+t.CertFile == "" || t.Key+t.KeyFile == "":
 		return "A server needs a certificate and its key. Set cert_file and key_file, or cert and key."
