@@ -25,30 +25,31 @@ func (l *Log) Folder() parts.Folder { return l.files.Folder }
 // left out.
 func (l *Log) Pieces(ctx context.Context, ws []sdk.Window) ([][]parts.Piece, error) {
 	out := make([][]parts.Piece, len(ws))
-	err := l.log.Current(ctx, func() error {
-		if err := l.findFiles(ctx); err != nil || l.fillIn(out, ws) == nil {
-			return err
-		}
-		if err := l.listFiles(ctx); err != nil { // a file may have come back
-			return err
-		}
-		if w := l.fillIn(out, ws); w != nil {
-			slog.Warn("rows cannot be replayed until their files are restored", "dir", l.Path(), "stream", w.Stream.String(), "missing_or_pruned", l.files.Gaps())
-		}
-		return nil
-	})
+	lacking, err := l.locate(ctx, l.findFiles, out, ws)
+	if lacking != nil { // a file may have come back, or a prune in between
+		lacking, err = l.locate(ctx, l.listFiles, out, ws)
+	}
+	if lacking != nil {
+		slog.Warn("rows cannot be replayed until their files are restored", "dir", l.Path(), "stream", lacking.Stream.String(), "missing_or_pruned", l.files.Gaps())
+	}
 	return out, linklog.OpError("look for files in "+l.Path(), err)
 }
 
-// fillIn finds each window's pieces, and returns a window that lacks some, if any does.
-func (l *Log) fillIn(out [][]parts.Piece, ws []sdk.Window) (lacking *sdk.Window) {
-	for i, w := range ws {
-		var whole bool
-		if out[i], whole = l.piecesOf(w.Stream, coverage.Interval{From: w.From, Next: w.Next}); !whole {
-			lacking = &w
+// locate fills in each window's pieces, and returns a window that lacks some, if any does.
+func (l *Log) locate(ctx context.Context, find func(context.Context) error, out [][]parts.Piece, ws []sdk.Window) (lacking *sdk.Window, err error) {
+	err = l.log.Current(ctx, func() error {
+		if err := find(ctx); err != nil {
+			return err
 		}
-	}
-	return lacking
+		for i, w := range ws {
+			var whole bool
+			if out[i], whole = l.piecesOf(w.Stream, coverage.Interval{From: w.From, Next: w.Next}); !whole {
+				lacking = &w
+			}
+		}
+		return nil
+	})
+	return lacking, err
 }
 
 // piecesOf also reports whether files were found for all that is held. The log is locked.
@@ -118,9 +119,6 @@ func (l *Log) removeBelow(ctx context.Context, n uint64) error {
 		}
 	}
 	if len(merged) > 0 {
-		if _, err := l.Heal(ctx); err != nil {
-			return err
-		}
 		if err := l.Folder().Remove(merged); err != nil {
 			return err
 		}

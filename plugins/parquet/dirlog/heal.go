@@ -32,18 +32,26 @@ func (l *Log) Heal(ctx context.Context) (removed int, _ error) {
 // checkOwn fails if the log needs a file within merged's range. lacked may also be the
 // spans of a sleeper's file, which was never a commit and has to go.
 func (l *Log) checkOwn(ctx context.Context, merged parts.Part, lacked []footer.Span) error {
+	if err := l.log.Recheck(ctx); err != nil {
+		return err
+	}
+	path := filepath.Join(l.Path(), l.Folder().Name(merged))
 	return l.log.Current(ctx, func() error {
-		if len(lacked) > 0 {
-			if err := l.listFiles(ctx); err != nil {
-				return err
-			}
+		if merged.Last >= l.log.Checkpoint() {
+			return sdk.Errorf(sdk.KindFatal, "", "%s does not belong to the numbered files beside it; restore the whole directory from one backup, or move that file out and keep it: its rows come again only as far as the source or raw has them", path)
 		}
-		if merged.Last < l.log.Checkpoint() && !slices.ContainsFunc(lacked, l.lacksFile) {
-			return nil
-		}
-		return sdk.Errorf(sdk.KindFatal, "", "%s does not belong to the numbered files beside it; restore the whole directory from one backup, or move that file out and keep it: its rows come again only as far as the source or raw has them",
-			filepath.Join(l.Path(), l.Folder().Name(merged)))
+		return l.checkElsewhere(ctx, path, lacked)
 	})
+}
+
+func (l *Log) checkElsewhere(ctx context.Context, merged string, lacked []footer.Span) error {
+	if len(lacked) == 0 {
+		return nil
+	}
+	if err := l.listFiles(ctx); err != nil || !slices.ContainsFunc(lacked, l.lacksFile) {
+		return err
+	}
+	return sdk.Errorf(sdk.KindFatal, "", "%s lacks rows that only numbered files within its range have; move it out if it came from another directory, or else restore the later files that are missing", merged)
 }
 
 func (l *Log) lacksFile(s footer.Span) bool {

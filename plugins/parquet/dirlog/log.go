@@ -113,7 +113,7 @@ func (codec) Read(r io.ReaderAt, size int64) (*footer.Footer, error) {
 }
 
 func (codec) Repair() string {
-	return "or move this commit and all later ones out of the directory: what they hold is then read from the source again, where the source still has it. If the directory is a secondary's, give that sink another name in the file as well: under the old one it counts as having them"
+	return "or move this commit and all later ones out of the directory, with any merged files that twg then names: what they hold is then read from the source again, where the source still has it. If the directory is a secondary's, give that sink another name in the file as well: under the old one it counts as having them"
 }
 
 func (c codec) Reset() {

@@ -42,6 +42,9 @@ func (p *pruner) run(ctx context.Context, dryRun bool) error {
 	if dryRun {
 		return log.Current(ctx, func() error { return p.plan(ctx) })
 	}
+	if _, err := p.log.Heal(ctx); err != nil { // the plan sees no file within a merged one's range
+		return err
+	}
 	err = log.Renew(ctx, func() (*Temp, *footer.Footer, error) {
 		if err := p.plan(ctx); err != nil {
 			return nil, nil, err

@@ -32,6 +32,21 @@ func (l *Log[C]) refresh(ctx context.Context) error {
 	}
 }
 
+// Recheck notices what a refresh that finds nothing new does not: that the newest
+// commit's name is now another file's.
+func (l *Log[C]) Recheck(ctx context.Context) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if err := l.usable(ctx); err != nil {
+		return err
+	}
+	gone, err := l.relinked()
+	if gone == nil || l.Follows && l.catchUp() {
+		return err
+	}
+	return l.breakWith(gone)
+}
+
 func (l *Log[C]) readOn(ctx context.Context) error {
 	// Since the last call, a mount may have put another log with the same names here.
 	for check := l.replaced; ; check = l.gone {

@@ -7,7 +7,7 @@ import (
 	"github.com/twg-io/twg/plugins/parquet/footer"
 )
 
-// Consent lets all files within a merged one's range go, although it lacks some of
+// Consent lets the numbered files within a merged one's range go, although it lacks some of
 // their spans, or says why none may.
 type Consent func(merged Part, lacked []footer.Span) error
 
@@ -42,9 +42,9 @@ func (f Folder) removeLeftovers(merged Part, leftovers []Part, consent Consent) 
 		return 0, err
 	}
 	defer file.Close()
-	spare, lacked, err := f.contained(leftovers, file.Footer)
+	spare, lacked, err := f.spare(leftovers, file.Footer, consent != nil)
 	if err == nil && consent != nil {
-		spare, err = leftovers, consent(merged, lacked)
+		err = consent(merged, lacked)
 	}
 	if err != nil || len(spare) == 0 {
 		return 0, err
@@ -58,20 +58,23 @@ func (f Folder) removeLeftovers(merged Part, leftovers []Part, consent Consent) 
 	return len(spare), f.Remove(spare)
 }
 
-// contained leaves out a file that was away during the merge and has been put back.
-// The numbers in a typed folder have gaps, so its name cannot tell.
-func (f Folder) contained(leftovers []Part, merged *footer.Footer) (out []Part, lacked []footer.Span, _ error) {
+// spare leaves out a file that was away during the merge and has been put back, which
+// its name cannot tell. With allNumbered, that goes only for merged ones.
+func (f Folder) spare(leftovers []Part, merged *footer.Footer, allNumbered bool) (out []Part, lacked []footer.Span, _ error) {
 	held := Held{}
 	held.Add(merged.Spans...)
 	for _, p := range leftovers {
-		switch foot, err := f.Footer(p); {
+		foot, err := f.Footer(p)
+		switch _, damaged := errors.AsType[*DamagedError](err); {
 		case errors.Is(err, ErrGone):
+		case damaged && allNumbered && !p.Merged:
+			out = append(out, p)
 		case err != nil:
 			return nil, nil, err
-		case foot.Kind != footer.Checkpoint && slices.ContainsFunc(foot.Spans, held.Lacks):
-			lacked = append(lacked, foot.Spans...)
-		default:
+		case foot.Kind == footer.Checkpoint || !slices.ContainsFunc(foot.Spans, held.Lacks):
 			out = append(out, p)
+		case allNumbered && !p.Merged:
+			out, lacked = append(out, p), append(lacked, foot.Spans...)
 		}
 	}
 	return out, lacked, nil

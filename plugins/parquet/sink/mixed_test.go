@@ -22,7 +22,9 @@ func TestAnotherLogsMergedFileCostsNoRow(t *testing.T) {
 				w.must(a.Sink.dir.Log.Links().AppendCheckpoint(t.Context()))
 			}
 			w.mem.Put(merged, other.mem.Bytes(merged))
-			w.fails(a.merge(), merged+" does not belong")
+			w.fails(a.merge(), merged)
+			_, err := a.Prune(t.Context(), []sdk.Prune{{Stream: streamA, Below: 12}}, false)
+			w.fails(err, merged)
 			if err := w.start().write(0, 12); !checkpoint {
 				w.fails(err, merged+" does not belong")
 			}
@@ -30,6 +32,31 @@ func TestAnotherLogsMergedFileCostsNoRow(t *testing.T) {
 			w.must(w.holds(0, 12))
 		})
 	}
+}
+
+func TestAnotherLogsMergedFileIsNoLeftover(t *testing.T) {
+	w, other := world{t, disk.NewMem(), false}, world{t, disk.NewMem(), false}
+	w.must(cmp.Or(other.start().fill(0, 1, 2).merge(), w.start().fill(2, 3, 4, 5).merge()))
+	w.mem.Put(other.names("")[0], other.mem.Bytes(other.names("")[0]))
+	w.must(cmp.Or(w.start().merge(), samePositions("rows", w.visible(), count(0, 5))))
+}
+
+func TestADamagedLeftoverIsRemoved(t *testing.T) {
+	w := world{t, disk.NewMem(), false}
+	w.start().fill(0, 1, 2)
+	w.dieBeforeRemoving()
+	w.mem.Put(dirlog.FileName(1), nil)
+	w.must(cmp.Or(w.start().merge(), w.holds(0, 2)))
+}
+
+func TestAnIdleHostHealsASleepersFileAtItsLastNumber(t *testing.T) {
+	w, sleeper := world{t, disk.NewMem(), false}, world{t, disk.NewMem(), false}
+	idle := w.start().fill(0, 1, 2)
+	w.must(w.start().fill(2, 3, 4).merge())
+	sleeper.start().fill(0, 1, 9)
+	w.mem.Put(dirlog.FileName(2), sleeper.mem.Bytes(dirlog.FileName(2)))
+	w.must(idle.merge())
+	w.hasFiles("", "1-4 5")
 }
 
 func TestAMergedFileWithoutItsLogIsRefused(t *testing.T) {
