@@ -57,8 +57,11 @@ func CheckWritable(ctx context.Context, conn *pgx.Conn, oid uint32, commands ...
 	return conn.SendBatch(ctx, b).Close()
 }
 
+// QueueLogged fails b if a crash would empty the table or one of its partitions.
+func QueueLogged(b *pgx.Batch, oid uint32) { b.Queue(unloggedSQL, oid).QueryRow(checkLogged) }
+
 func queueWritable(b *pgx.Batch, oid uint32, commands ...Command) {
-	b.Queue(unloggedSQL, oid).QueryRow(checkLogged)
+	QueueLogged(b, oid)
 	for _, c := range commands {
 		queueReach(b, oid, c, func(r reach) error {
 			return r.refuseUnless(r.some, "has no policy that lets the role "+c.name)

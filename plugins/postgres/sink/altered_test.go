@@ -107,6 +107,15 @@ func TestAnUnloggedPartitionThatIsAddedIsNoticed(t *testing.T) {
 	r.want("select count(*) from orders", "0")
 }
 
+func TestARefusedRecordIsNotKeptInATableThatHasBecomeUnlogged(t *testing.T) {
+	r := newTypedRig(t, "append")
+	h := r.start(streamA)
+	r.query("alter table orders_refused set unlogged")
+	h.send(h.batch(0, undecodable))
+	wantFatal(t, h.failure(), "orders_refused is unlogged")
+	r.want("select count(*) from orders_refused", "0")
+}
+
 func TestWhatMaySplitATableIsWarnedOf(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ table, change, want string }{

@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgtype"
 
+	"github.com/twg-io/twg/plugins/postgres/rawtable"
 	"github.com/twg-io/twg/plugins/postgres/verdict"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/frame"
@@ -45,11 +46,15 @@ func refusedByTable(r row, cause error) refusal {
 const keepBytes = 256 << 10
 
 func (w *Writer) keep(ctx context.Context, refusals []refusal) error {
-	b, size := &pgx.Batch{}, 0
+	b, size, checked := &pgx.Batch{}, 0, map[*target]bool{}
 	for i, r := range refusals {
 		rec := sdk.RefusedRecord{ID: r.id(), Stream: r.Stream, Reason: r.reason, Rule: w.storable(r.rule), Detail: w.storable(r.detail)}
 		r.Batch.Frame.Record(r.at, &rec.Record)
 		r.target.queueRefused(b, &rec)
+		if !checked[r.target] { // the insert has locked it
+			checked[r.target] = true
+			rawtable.QueueLogged(b, r.target.refusedOID)
+		}
 		if size += maxDetail + len(rec.Record.Key) + len(rec.Record.Value); size < keepBytes && i < len(refusals)-1 {
 			continue
 		}
@@ -92,9 +97,11 @@ func wantOneRow(tag pgconn.CommandTag) error {
 // tryRefused keeps a record and takes it back, so that the first real one is no
 // surprise.
 func (w *Writer) tryRefused(ctx context.Context, t *target) error {
-	if _, err := w.usable(ctx, t.refused, allCommands); err != nil {
+	rel, err := w.usable(ctx, t.refused, allCommands)
+	if err != nil {
 		return err
 	}
+	t.refusedOID = rel.oid
 	b := &pgx.Batch{}
 	b.Queue("savepoint trial")
 	t.queueRefused(b, &sdk.RefusedRecord{Reason: sdk.RefusedByDecoder, Record: frame.Record{Value: []byte{0, 0xff}}})

@@ -19,7 +19,8 @@ type target struct {
 	contract               *sdk.Contract
 	upsert                 bool
 
-	rel *relation
+	rel        *relation
+	refusedOID uint32
 	// fields hold the contract's values; keys and eventTime are among them.
 	fields, keys, eventTime []field
 	// origins are those of originColumns that the table has.
