@@ -152,6 +152,9 @@ func (st *Store) Open(ctx context.Context, conn *pgx.Conn) error {
 	} else if err == nil {
 		err = inTx(ctx, conn, func(tx pgx.Tx) error { return st.checkTarget(ctx, tx) })
 	}
+	if err == nil {
+		err = st.notePartitions(ctx, conn)
+	}
 	if err != nil {
 		return fmt.Errorf("open offset store in schema %s: %w", st.t.schema, err)
 	}

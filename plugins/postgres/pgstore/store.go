@@ -28,7 +28,8 @@ type Target struct {
 	OID  uint32
 	// File is its pg_relation_filenode, which changes when it is truncated or
 	// rewritten. Of a partitioned table it is the sum over the partitions.
-	File int64
+	File        int64
+	Partitioned bool
 	// Typed says that Name stands for typed tables. The other fields are zero then.
 	Typed bool
 }

@@ -17,11 +17,11 @@ const ByKey = "set local enable_sort = off; set local enable_bitmapscan = off; s
 
 // spansSQL has each row's span before its columns. Ordering the whole by id too would
 // make the server sort what the key has in order already.
-const spansSQL = `select s.n - 1, r.*
-	from unnest($1::uuid[], $2::uuid[], $3::text[], $4::text[], $5::text[], $6::integer[]) with ordinality s (low, high, c, t, i, p, n),
+const spansSQL = `select s.n - 1, r.* from ` + spanRowsSQL + ` order by s.n`
+
+const spanRowsSQL = `unnest($1::uuid[], $2::uuid[], $3::text[], $4::text[], $5::text[], $6::integer[]) with ordinality s (low, high, c, t, i, p, n),
 	lateral (select ` + columns + ` from %s raw where "_twg_record_id" between s.low and s.high
-		and ("cluster", "topic", "incarnation", "partition") = (s.c, s.t, s.i, s.p) order by "_twg_record_id") r
-	order by s.n`
+		and ("cluster", "topic", "incarnation", "partition") = (s.c, s.t, s.i, s.p) order by "_twg_record_id") r`
 
 // query visits the rows of spans as they arrive.
 func query(ctx context.Context, conn *pgx.Conn, table string, spans []sdk.Span, visit func(span int, cols [][]byte) error) error {

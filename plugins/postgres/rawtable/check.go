@@ -41,7 +41,7 @@ func (t *Table) readRelation(row pgx.Row) error {
 	case persistence == "t":
 		return sdk.Errorf(sdk.KindFatal, "", "it is temporary: its rows end with the connection")
 	}
-	t.sql = t.name.Sanitize()
+	t.sql, t.Partitioned = t.name.Sanitize(), kind == "p"
 	return nil
 }
 

@@ -20,6 +20,8 @@ type Table struct {
 	// pg_relation_filenode; of a partitioned table, the sum over the partitions.
 	OID  uint32
 	File int64
+
+	Partitioned bool
 	// RowSecurity says that policies apply to our role, which rules out COPY.
 	RowSecurity bool
 

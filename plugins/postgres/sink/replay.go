@@ -90,6 +90,9 @@ func (o *opened) replay(ctx context.Context, stall time.Duration, ws []sdk.Windo
 		if read, err = o.store.HeldWithin(ctx, tx, ws); err != nil {
 			return err
 		}
+		if err := o.store.CheckAttached(ctx, o.conn, read); err != nil {
+			return err
+		}
 		return rawread.Read(ctx, o.conn, o.table.SQL(), read, func(b *sdk.Batch) error {
 			faultpoint.Hit("replay")
 			return f(b)

@@ -117,7 +117,7 @@ func (c *config) prepare(ctx context.Context, o *opened) (err error) {
 		return err
 	}
 	o.name = o.table.Name()
-	o.store = pgstore.New(c.set.StoreSchema, pgstore.Target{Name: o.name, SQL: o.table.SQL(), OID: o.table.OID, File: o.table.File})
+	o.store = pgstore.New(c.set.StoreSchema, pgstore.Target{Name: o.name, SQL: o.table.SQL(), OID: o.table.OID, File: o.table.File, Partitioned: o.table.Partitioned})
 	return o.store.Open(ctx, o.conn)
 }
 

@@ -1,0 +1,64 @@
+package pgstore
+
+import (
+	"context"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/twg-io/twg/plugins/postgres/rawread"
+	"github.com/twg-io/twg/sdk"
+)
+
+// A position need not have a row, so a replay cannot see that a partition is away.
+// Each one is therefore noted in targets before it gets rows. The key has the oid
+// of the raw table, so that a note from a dump does not count.
+const (
+	notePartitionsSQL = `insert into {targets} select format('partition %s of %s', relid::oid, $1::oid), relid, 0
+		from pg_partition_tree($1::oid) where isleaf order by 1 on conflict do nothing`
+	detachedSQL = `select target, c.oid::regclass::text,
+			has_table_privilege(c.oid, 'select') and has_schema_privilege(relnamespace, 'usage') and not row_security_active(c.oid)
+		from {targets} join pg_class c on c.oid = table_oid join pg_attribute on attrelid = c.oid and attname = '_twg_record_id' and atttypid = 'uuid'::regtype
+		where target = format('partition %s of %s', table_oid, $1::oid) and c.oid not in (select relid from pg_partition_tree($1::oid)) order by 2`
+)
+
+func (st *Store) notePartitions(ctx context.Context, q querier) (err error) {
+	if st.table.Partitioned {
+		_, err = q.Exec(ctx, st.t.expand(notePartitionsSQL), st.table.OID)
+	}
+	return err
+}
+
+// detached is a table that was a partition of raw.
+type detached struct {
+	Note, Name string
+	Readable   bool
+}
+
+// CheckAttached fails if rows of the spans may lie in a partition that was detached.
+func (st *Store) CheckAttached(ctx context.Context, conn *pgx.Conn, spans []sdk.Span) error {
+	if !st.table.Partitioned {
+		return nil
+	}
+	rows, _ := conn.Query(ctx, st.t.expand(detachedSQL), st.table.OID)
+	away, err := pgx.CollectRows(rows, pgx.RowToStructByPos[detached])
+	if err != nil || len(away) == 0 {
+		return err
+	}
+	dense, err := rawread.Dense(ctx, conn, st.table.SQL, spans)
+	for i := 0; err == nil && !dense && i < len(away); i++ {
+		err = st.checkDetached(ctx, conn, away[i], spans)
+	}
+	return err
+}
+
+func (st *Store) checkDetached(ctx context.Context, conn *pgx.Conn, d detached, spans []sdk.Span) error {
+	problem := "may have some of these rows. Grant select on it, or attach it again"
+	if d.Readable {
+		if has, err := rawread.Elsewhere(ctx, conn, st.table.SQL, d.Name, spans); err != nil || !has {
+			return err
+		}
+		problem = "has some of these rows. Attach it again, or copy them back"
+	}
+	return sdk.Errorf(sdk.KindRetryable, "", "%s was detached from %s and %s. To go on without them, run: delete from %s where target = %s;",
+		d.Name, st.target, problem, st.t.targets, Literal(d.Note))
+}

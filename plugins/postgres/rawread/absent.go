@@ -1,0 +1,31 @@
+package rawread
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/twg-io/twg/sdk"
+)
+
+const (
+	countSQL     = `select count(*) from ` + spanRowsSQL
+	elsewhereSQL = `select exists (select from ` + spanRowsSQL + ` where not exists (select from %s raw where raw."_twg_record_id" = r."_twg_record_id"))`
+)
+
+// Dense reports whether the table has a row for every position of the spans.
+func Dense(ctx context.Context, conn *pgx.Conn, table string, spans []sdk.Span) (bool, error) {
+	var rows, positions int64
+	for _, s := range spans {
+		positions += s.Next - s.From
+	}
+	err := conn.QueryRow(ctx, fmt.Sprintf(countSQL, table), arguments(spans)...).Scan(&rows)
+	return rows == positions, err
+}
+
+// Elsewhere reports whether other has rows of the spans that the table lacks.
+func Elsewhere(ctx context.Context, conn *pgx.Conn, table, other string, spans []sdk.Span) (found bool, err error) {
+	err = conn.QueryRow(ctx, fmt.Sprintf(elsewhereSQL, other, table), arguments(spans)...).Scan(&found)
+	return found, err
+}
