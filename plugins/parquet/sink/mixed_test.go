@@ -94,18 +94,16 @@ func TestALogThatIsMountedOverAnotherIsReadAnew(t *testing.T) {
 	w.must(cmp.Or(a.write(0, 9), w.holds(0, 9)))
 }
 
-func TestAStartWarnsOfATableThatIsBehindItsLog(t *testing.T) {
+func TestAStartWarnsOfAHoleInATable(t *testing.T) {
 	w, said := world{t, disk.NewMem(), true}, hearLog(t)
 	w.must(w.start().fill(0, 6, 12).merge())
 	if w.start().fill(12, 18); said.Len() > 0 {
 		t.Fatalf("merged files are not missing: %s", said)
 	}
-	newest := w.names("a")[2]
-	w.mem.Delete("a/" + newest)
-	for range 2 { // the second time, a newer file follows it
-		said.Reset()
-		if w.start().fill(18, 24); !strings.Contains(said.String(), "files=1") || !strings.Contains(said.String(), newest) {
-			t.Errorf("want a warning of %s: %s", newest, said)
-		}
+	middle := w.names("a")[2]
+	w.start().fill(18, 24)
+	w.mem.Delete("a/" + middle)
+	if w.start().fill(24, 30); !strings.Contains(said.String(), "files=1") || !strings.Contains(said.String(), middle) {
+		t.Errorf("want a warning of %s: %s", middle, said)
 	}
 }

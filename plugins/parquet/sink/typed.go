@@ -110,8 +110,8 @@ func warnOfDamage(ctx context.Context, l *tablelog.Log) {
 		slog.Warn("files of the tables cannot be read; writing goes on. Restore them, or give the sink an empty dir while the source or raw still has their records",
 			"files", len(errs), "newest", errs[0])
 	}
-	if holes, err := l.Holes(ctx, checkedFiles); err == nil && len(holes) > 0 {
-		slog.Warn("recent files of the tables are missing, as in a copy made while twg wrote, and their rows are not written again. Restore them, or give the sink an empty dir while the source or raw still has their records",
+	if holes, err := l.Holes(ctx); err == nil && len(holes) > 0 {
+		slog.Warn("recent files of the tables are missing, and their rows are not written again. Restore them, or give the sink an empty dir while the source or raw still has their records",
 			"files", len(holes), "first", holes[0])
 	}
 }

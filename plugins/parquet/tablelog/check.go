@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"path/filepath"
 	"slices"
 
 	"github.com/twg-io/twg/plugins/parquet/parts"
@@ -13,6 +14,8 @@ type placedPart struct {
 	parts.Part
 	folder parts.Folder
 }
+
+func (p placedPart) path() string { return filepath.Join(p.folder.Dir.Path(), p.folder.Name(p.Part)) }
 
 // CheckFooters returns an error for each unreadable file among the n newest. A missing
 // file is none: users delete old ones.

@@ -3,62 +3,102 @@ package tablelog
 import (
 	"cmp"
 	"context"
-	"errors"
-	"io/fs"
-	"path/filepath"
+	"maps"
 	"slices"
 
+	"github.com/twg-io/twg/plugins/parquet/footer"
 	"github.com/twg-io/twg/plugins/parquet/parts"
 )
 
-// Holes names the files of the n newest commits that are missing behind an older file,
-// which retention does not explain. A copy made while twg writes has such holes.
-func (l *Log) Holes(ctx context.Context, n uint64) (paths []string, _ error) {
-	written, err := l.recentFiles(ctx, n)
+// recentCommits bounds what is read of a log whose checkpoints are far apart.
+const recentCommits = 2000
+
+// history is what the log still has of its commits.
+type history struct {
+	last uint64
+	// base is the oldest commit from which the log can be read; 0: none was seen.
+	base uint64
+	// written lists the commits that wrote to each folder.
+	written map[string][]uint64
+}
+
+func (l *Log) history(ctx context.Context) (h history, err error) {
+	commits := parts.Folder{Dir: l.dir, Suffix: codec{}.Suffix()}
+	h.written = map[string][]uint64{}
+	h.last, err = l.Commits.Newest(ctx)
+	for n := h.last; err == nil && n > h.last-min(h.last, recentCommits); n-- {
+		commit, unreadable := commits.Footer(parts.Of(n))
+		if unreadable != nil || commit.Typed == nil { // it is before a checkpoint, or the log had not opened
+			break
+		}
+		h.add(n, commit)
+		err = ctx.Err()
+	}
+	return h, err
+}
+
+func (h *history) add(n uint64, commit *footer.Footer) {
+	if n == 1 || commit.Kind == footer.Checkpoint {
+		h.base = n
+	}
+	for _, name := range commit.Typed.Files {
+		h.written[name] = append(h.written[name], n)
+	}
+}
+
+// hole is a file that is missing behind an older one, which retention does not explain.
+type hole struct {
+	placedPart
+	// blank has no rows, and can stand in for it.
+	blank placedPart
+	// after is the last commit of the file before it.
+	after uint64
+	// atEnd says that the folder has no newer file either.
+	atEnd bool
+}
+
+// Holes names the files of recent commits that are missing behind an older file.
+func (l *Log) Holes(ctx context.Context) (paths []string, _ error) {
+	h, err := l.history(ctx)
 	if err != nil {
 		return nil, err
 	}
-	for name, numbers := range written {
-		missing, err := l.holesIn(name, numbers)
+	holes, err := l.holes(h)
+	for _, missing := range holes {
+		paths = append(paths, missing.path())
+	}
+	return paths, err
+}
+
+// holes are in the order of their commits.
+func (l *Log) holes(h history) (all []hole, _ error) {
+	for _, name := range slices.Sorted(maps.Keys(h.written)) {
+		holes, err := l.holesIn(name, h.written[name])
 		if err != nil {
 			return nil, err
 		}
-		paths = append(paths, missing...)
+		all = append(all, holes...)
 	}
-	slices.Sort(paths)
-	return paths, nil
+	slices.SortStableFunc(all, func(a, b hole) int { return cmp.Compare(a.Last, b.Last) })
+	return all, nil
 }
 
-// recentFiles lists the commits that wrote to each folder, as far back as the log is kept.
-func (l *Log) recentFiles(ctx context.Context, n uint64) (map[string][]uint64, error) {
-	written, commits := map[string][]uint64{}, parts.Folder{Dir: l.dir, Suffix: codec{}.Suffix()}
-	last, err := l.Commits.Newest(ctx)
-	for k := last; err == nil && k > last-min(last, n); k-- {
-		commit, failed := commits.Footer(parts.Of(k))
-		if err = cmp.Or(failed, ctx.Err()); err == nil && commit.Typed != nil {
-			for _, name := range commit.Typed.Files {
-				written[name] = append(written[name], k)
-			}
-		}
-	}
-	if errors.Is(err, fs.ErrNotExist) {
-		err = nil
-	}
-	return written, err
-}
-
-func (l *Log) holesIn(name string, numbers []uint64) (paths []string, _ error) {
+func (l *Log) holesIn(name string, numbers []uint64) (holes []hole, _ error) {
 	folder, err := l.Folder(name)
 	if err != nil {
 		return nil, err
+	}
+	blank := placedPart{Header, folder}
+	if name == Refused {
+		blank.folder = tableIn(l.root)
 	}
 	listing, err := folder.List()
 	live := slices.DeleteFunc(listing.Live, func(p parts.Part) bool { return p == Header })
 	for _, n := range numbers {
 		i, _ := slices.BinarySearchFunc(live, n, func(p parts.Part, n uint64) int { return cmp.Compare(p.Last, n) })
 		if i > 0 && (i == len(live) || live[i].First > n) {
-			paths = append(paths, filepath.Join(folder.Dir.Path(), folder.Name(parts.Of(n))))
+			holes = append(holes, hole{placedPart{parts.Of(n), folder}, blank, live[i-1].Last, i == len(live)})
 		}
 	}
-	return paths, err
+	return holes, err
 }

@@ -10,7 +10,6 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"path/filepath"
 	"slices"
 	"sync"
 
@@ -64,12 +63,7 @@ func (l *Log) open(ctx context.Context) (err error) {
 	if l.Commits, err = dirlog.OpenAs(ctx, l.dir, func(c dirlog.Codec) dirlog.Codec { return codec{c, l} }); err != nil {
 		return err
 	}
-	for _, name := range l.Folders() {
-		if err := l.checkNumbers(ctx, name); err != nil {
-			return err
-		}
-	}
-	return nil
+	return l.checkTorn(ctx)
 }
 
 // Close releases the folders. No call may be running.
@@ -142,8 +136,7 @@ func (l *Log) checkNumbers(ctx context.Context, name string) error {
 }
 
 func errStranger(f parts.Folder, p parts.Part) error {
-	return sdk.Errorf(sdk.KindFatal, "", "%s does not come from the log in %s; restore the whole directory from one backup, or choose another dir",
-		filepath.Join(f.Dir.Path(), f.Name(p)), logDir)
+	return sdk.Errorf(sdk.KindFatal, "", "%s does not come from the log in %s; %s", placedPart{p, f}.path(), logDir, startOver)
 }
 
 // ListRefused implements sdk.RefusedLister.

@@ -1,0 +1,81 @@
+package sink
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/twg-io/twg/plugins/parquet/disk"
+)
+
+// copyOf takes each folder from the state that at chooses.
+func copyOf(t *testing.T, at func(folder string) world) world {
+	out := world{t, disk.NewMem(), true}
+	for _, folder := range worldFolders {
+		from := at(folder)
+		for _, name := range from.names(folder) {
+			out.mem.Put(folder+name, from.mem.Bytes(folder+name))
+		}
+	}
+	return out
+}
+
+// rewind does what the error advises, if it names a commit.
+func (w world) rewind(err error) bool {
+	advice := regexp.MustCompile(`numbered (\d+) or higher`).FindStringSubmatch(err.Error())
+	if advice == nil {
+		return false
+	}
+	for _, folder := range worldFolders {
+		for _, name := range w.names(folder) {
+			if got(strconv.Atoi(name[:12])) >= got(strconv.Atoi(advice[1])) {
+				w.mem.Delete(folder + name)
+			}
+		}
+	}
+	return true
+}
+
+func TestACopyMadeWhileWritingIsMendedOrRefused(t *testing.T) {
+	w := world{t, disk.NewMem(), true}
+	a, states := w.start().fill(0, 6), []world{}
+	a.Sink.dir.Log.Links().Every = 4
+	for p := int64(6); p < 90; p += 6 {
+		a.fill(p, p+6)
+		states = append(states, w.clone(t))
+	}
+	rapid.Check(t, func(rt *rapid.T) {
+		began, took := rapid.IntRange(0, len(states)-1).Draw(rt, "began"), rapid.IntRange(0, len(states)).Draw(rt, "took")
+		c := copyOf(t, func(folder string) world {
+			return states[rapid.IntRange(began, min(began+took, len(states)-1)).Draw(rt, folder)]
+		})
+		err := c.start().write(0, 90)
+		if err != nil && c.rewind(err) {
+			err = c.start().write(0, 90)
+		} else if err != nil && took > 3 && strings.Contains(err.Error(), "restore the whole directory") {
+			return
+		}
+		if err := cmp.Or(err, c.holds(0, 90)); err != nil {
+			rt.Fatal(err)
+		}
+	})
+}
+
+func TestAFolderGoesOnWithoutItsNewestFileIfToldTo(t *testing.T) {
+	w := world{t, disk.NewMem(), true}
+	w.start().fill(0, 6, 12)
+	for folder, blank := range map[string]string{"a/": "a/000000000001.parquet", "_refused/": "000000000001.parquet"} {
+		newest := slices.Max(w.names(folder))
+		w.mem.Delete(folder + newest)
+		w.fails(w.start().write(12, 18), newest+", its folder's newest file, is missing")
+		w.mem.Put(folder+newest, w.mem.Bytes(blank))
+	}
+	w.must(w.start().fill(12, 18).merge())
+	w.must(w.start().retry(0, 15))
+	w.must(samePositions("rows", w.visible(), []int64{0, 1, 2, 4, 5, 7, 11, 13, 14, 15, 16, 17}))
+}
