@@ -99,7 +99,7 @@ func (s *Sink) checkTables(ctx context.Context) error {
 	if err != nil || dir.Tables == nil {
 		return err
 	}
-	return dir.Tables.NewWriter(set.contracts, set.naming(), rawfile.Options{}).Check()
+	return dir.Tables.NewWriter(set.contracts, set.naming(), rawfile.Options{}).Check(ctx)
 }
 
 // checkedFiles keeps a start quick. The newest matter most: their records can still be read again.

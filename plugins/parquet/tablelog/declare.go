@@ -24,7 +24,7 @@ func (l *Log) Table(name string) footer.Table {
 
 // declare makes the table, or adds the columns that it lacks of c.
 func (l *Log) declare(ctx context.Context, name string, c *sdk.Contract) error {
-	if len(l.Table(name).Columns) == 0 {
+	if !l.hasTable(name) {
 		if err := l.checkNew(ctx, name); err != nil {
 			return err
 		}

@@ -126,7 +126,7 @@ func (l *Log) checkNumbers(ctx context.Context, name string) error {
 		return err
 	}
 	last, err := l.Commits.Newest(ctx)
-	if name != Refused && len(l.Table(name).Columns) == 0 {
+	if !l.hasTable(name) {
 		last = 0
 	}
 	if newest := listing.Live[len(listing.Live)-1]; err == nil && newest != Header && newest.Last > last {

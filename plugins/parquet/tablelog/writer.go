@@ -36,17 +36,21 @@ func (l *Log) NewWriter(contracts []sdk.Contract, naming Naming, opt rawfile.Opt
 }
 
 // Check says whether the contracts fit the tables that are there. It changes nothing.
-func (w *Writer) Check() error {
-	return w.eachKnown(func(name string, c *sdk.Contract) error {
+func (w *Writer) Check(ctx context.Context) error {
+	err := w.eachKnown(func(name string, c *sdk.Contract) error {
 		_, err := w.log.widened(name, c)
 		return err
 	})
+	if err != nil {
+		return err
+	}
+	return w.checkPositions(ctx)
 }
 
 // Prepare makes and widens the tables before rows need them, and tries whether refused
 // records can be kept.
 func (w *Writer) Prepare(ctx context.Context) error {
-	if err := w.Check(); err != nil {
+	if err := w.Check(ctx); err != nil {
 		return err
 	}
 	if err := w.eachKnown(func(name string, c *sdk.Contract) error { return w.declare(ctx, name, c) }); err != nil {

@@ -195,6 +195,12 @@ func TestTypedPositionsBelongToTheTableSetting(t *testing.T) {
 			r.contracts = []sdk.Contract{named("b", topics...)}
 			r.query(r.refusesToStart("its own store_schema"))
 			r.start()
+
+			r.contracts = append(r.contracts, named("rest", topics...))
+			r.start()
+			r.contracts[0] = named("c", topics...)
+			r.query(r.refusesToStart("its own store_schema"))
+			r.start()
 		})
 	}
 }

@@ -47,8 +47,12 @@ func (w *Writer) checkNames(use, other pgstore.Use) error {
 // pattern: each would skip what the other has written into its own tables.
 func (w *Writer) checkPositions(use pgstore.Use, others []pgstore.Use) error {
 	others = slices.DeleteFunc(others, func(o pgstore.Use) bool { return o.Target != use.Target || o.Topic != use.Topic })
-	ours := slices.ContainsFunc(others, func(o pgstore.Use) bool { return w.cfg.contract(o.Contract) != nil })
-	if ours || len(others) == 0 || !w.cfg.Pattern.byContract() {
+	known := slices.ContainsFunc(others, func(o pgstore.Use) bool { return o.Contract == use.Contract })
+	all := len(others)
+	others = slices.DeleteFunc(others, func(o pgstore.Use) bool { return w.cfg.contract(o.Contract) != nil })
+	// A shared contract may be a mere catch-all, but it spares a route that comes up in the middle of a run.
+	late := len(others) < all && !slices.Contains(w.cfg.routes(), route{use.Topic, use.Contract})
+	if known || late || len(others) == 0 || !w.cfg.Pattern.byContract() {
 		return nil
 	}
 	return sdk.Errorf(sdk.KindFatal, "", "the positions under table = %q are those of %s. If that is another pipeline's, give this one its own store_schema. To go on from those positions, run: %s",
