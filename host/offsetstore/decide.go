@@ -119,7 +119,7 @@ func withStore(a sdk.Assignment, name sdk.Stream, c committed, cov *coverage.Set
 			c.at, name)}
 	case c.at > hole:
 		return Decision{Position: hole, Alarm: fmt.Sprintf(
-			"the committed position %d of %s is ahead of what the sink holds (%d): the sink was restored, replaced or emptied; reading again from %d",
+			"the committed position %d of %s is ahead of what the sink holds (%d): the sink was restored, replaced or emptied, or a pipeline with another sink has used the group; reading again from %d",
 			c.at, name, hole, hole)}
 	case cov.End() > 0 || c.at >= 0:
 		return Decision{Position: hole}

@@ -37,6 +37,26 @@ func (s *starter) usedPositions(ctx context.Context) map[sdk.Stream]int64 {
 	return used
 }
 
+// lowerToSecondaries lowers the first start positions of the streams at the given indexes to
+// where a secondary ends. It would otherwise lack the records in between, without an alarm.
+func (s *starter) lowerToSecondaries(ctx context.Context, indexes []int, positions map[sdk.Stream]int64) {
+	skipping := map[sdk.Stream]sdk.Stream{} // from the store's name to the source's
+	for _, i := range indexes {
+		if stream := s.assigned[i].Stream; positions[stream] > 0 && !s.plan[i].Lasting && !s.passesCut(i) {
+			skipping[s.names[i].Stream] = stream
+		}
+	}
+	if len(skipping) == 0 {
+		return
+	}
+	for _, c := range s.heldByEach(ctx, s.cfg.Secondaries, slices.Collect(maps.Keys(skipping))) {
+		if stream, ok := skipping[c.Stream]; ok && c.Set != nil && offsetstore.End(c.Set) > 0 && offsetstore.End(c.Set) < positions[stream] {
+			positions[stream] = offsetstore.End(c.Set)
+			s.log.Info("starting where a secondary ends", "stream", c.Stream.String(), "position", positions[stream])
+		}
+	}
+}
+
 // inheritNames reads a stream under the name of a reset that raw does not know, if a secondary
 // has the source's earliest record under that name. Any other name would repeat records.
 func (s *starter) inheritNames(ctx context.Context, lookup offsetstore.Lookup) error {

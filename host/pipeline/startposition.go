@@ -32,6 +32,7 @@ func (s *starter) decide(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("resolve start positions: %w", err)
 	}
+	s.lowerToSecondaries(ctx, asked, positions)
 	for _, i := range asked {
 		s.plan[i] = s.plan[i].Resolved(positions[s.assigned[i].Stream])
 	}

@@ -91,6 +91,9 @@ func (st *Store) bump(ctx context.Context, conn *pgx.Conn, owner string, streams
 			return err
 		}
 		b := keyedBatch()
+		if err := st.queuePromotion(ctx, tx, b, found); err != nil {
+			return err
+		}
 		issued := map[sdk.Stream]sdk.Acquired{}
 		for _, k := range distinct(streams) {
 			s, ok := found[k]

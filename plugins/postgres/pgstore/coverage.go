@@ -100,8 +100,11 @@ func (s stream) voidPruned(raw *coverage.Set) {
 // can see is on the disk already: a commit is flushed before it is visible.
 func (st *Store) Coverage(ctx context.Context, conn *pgx.Conn, lane string, streams []sdk.Stream) ([]sdk.StreamCoverage, error) {
 	read := st.lane
-	if lane == sdk.LaneOwn {
+	switch lane {
+	case sdk.LaneOwn:
 		read = st.own
+	case sdk.LaneRaw:
+		read = st.rawOncePromoted
 	}
 	got, err := read(ctx, conn, lane, streams)
 	if err != nil {
@@ -123,6 +126,10 @@ func (st *Store) lane(ctx context.Context, q querier, lane string, streams []sdk
 	if err != nil {
 		return nil, err
 	}
+	return st.laneOf(ctx, q, lane, found)
+}
+
+func (st *Store) laneOf(ctx context.Context, q querier, lane string, found map[sdk.Stream]stream) (map[sdk.Stream]*sdk.StreamCoverage, error) {
 	byID := namesOf(found)
 	rows, err := st.rows(ctx, q, lane, byID)
 	if err != nil {

@@ -10,9 +10,15 @@ import (
 )
 
 const (
+	firstSQL     = `select s.n - 1, r."position" from ` + eachSpanSQL + `, lateral (` + rowsSQL + ` limit 1) r`
 	countSQL     = `select count(*) from ` + spanRowsSQL
 	elsewhereSQL = `select exists (select from ` + spanRowsSQL + ` where not exists (select from %s raw where raw."_twg_record_id" = r."_twg_record_id"))`
 )
+
+// FirstRows is a query for the index and the first position of each span that has a row.
+func FirstRows(table string, spans []sdk.Span) (sql string, args []any) {
+	return fmt.Sprintf(firstSQL, table), arguments(spans)
+}
 
 // Dense reports whether the table has a row for every position of the spans.
 func Dense(ctx context.Context, conn *pgx.Conn, table string, spans []sdk.Span) (bool, error) {

@@ -19,14 +19,17 @@ const ByKey = "set local enable_sort = off; set local enable_bitmapscan = off; s
 // make the server sort what the key has in order already.
 const spansSQL = `select s.n - 1, r.* from ` + spanRowsSQL + ` order by s.n`
 
-const spanRowsSQL = `unnest($1::uuid[], $2::uuid[], $3::text[], $4::text[], $5::text[], $6::integer[]) with ordinality s (low, high, c, t, i, p, n),
-	lateral (select ` + columns + ` from %s raw where "_twg_record_id" between s.low and s.high
-		and ("cluster", "topic", "incarnation", "partition") = (s.c, s.t, s.i, s.p) order by "_twg_record_id") r`
+const spanRowsSQL = eachSpanSQL + `, lateral (` + rowsSQL + `) r`
+
+const eachSpanSQL = `unnest($1::uuid[], $2::uuid[], $3::text[], $4::text[], $5::text[], $6::integer[]) with ordinality s (low, high, c, t, i, p, n)`
+
+const rowsSQL = `select ` + columns + ` from %s raw where "_twg_record_id" between s.low and s.high
+		and ("cluster", "topic", "incarnation", "partition") = (s.c, s.t, s.i, s.p) order by "_twg_record_id"`
 
 // query visits the rows of spans as they arrive.
 func query(ctx context.Context, conn *pgx.Conn, table string, spans []sdk.Span, visit func(span int, cols [][]byte) error) error {
 	ctx, cancel := context.WithCancel(ctx)
-	rows, _ := conn.Query(ctx, fmt.Sprintf(spansSQL, table), arguments(spans)...)
+	rows, _ := conn.Query(ctx, fmt.Sprintf(spansSQL, table), append([]any{pgx.QueryResultFormats{pgx.BinaryFormatCode}}, arguments(spans)...)...)
 	defer rows.Close()
 	defer cancel() // or Close would read all that an error has left
 	for rows.Next() {
@@ -48,5 +51,5 @@ func arguments(spans []sdk.Span) []any {
 		cluster, topic = append(cluster, s.Cluster), append(topic, s.Topic)
 		incarnation, partition = append(incarnation, s.Incarnation), append(partition, s.Partition)
 	}
-	return []any{pgx.QueryResultFormats{pgx.BinaryFormatCode}, low, high, cluster, topic, incarnation, partition}
+	return []any{low, high, cluster, topic, incarnation, partition}
 }

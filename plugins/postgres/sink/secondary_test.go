@@ -34,8 +34,8 @@ func TestSpansWithoutAnEpoch(t *testing.T) {
 	if n := r.number("select (select count(*) from _twg.coverage where lane <> '') + (select count(*) from _twg.cursors) + (select count(*) from _twg.backends)"); n != 0 {
 		t.Errorf("%d notes were made", n)
 	}
-	if got := r.own(s); got != held(0, 40) || r.held(s, streamA) != held() {
-		t.Errorf("it holds %s", got)
+	if got := r.own(s); got != held(0, 40) || r.held(s, streamA) != got {
+		t.Errorf("it holds %s, and as a gate it would hold %s", got, r.held(s, streamA))
 	}
 	// The same table gates another pipeline: what is written beside it is found
 	// to be there.
