@@ -27,6 +27,8 @@ type Decision struct {
 	Lost []coverage.Void
 	// Alarm is a lead or another state that a person should know of.
 	Alarm string
+	// Warning is for what loses nothing.
+	Warning string
 	// CommitFirst: there is no store, so the position itself must be committed
 	// to the broker before Start, or a crash could choose again.
 	CommitFirst bool
@@ -34,6 +36,8 @@ type Decision struct {
 	atMost *int64
 	// anew: the stream is a successor that does not continue the one before.
 	anew bool
+	// seeking names the stream if Resolve asks how far a seek may go.
+	seeking *sdk.Stream
 }
 
 // Decide chooses where assigned stream a starts, which the store calls name.
@@ -110,9 +114,7 @@ func withStore(a sdk.Assignment, name sdk.Stream, c committed, cov *coverage.Set
 	hole := cov.FirstHole()
 	switch {
 	case c.at > hole && !c.ours:
-		// The commit is not marked as twg's, so somebody set the offset. Trust it, and void
-		// what it skips.
-		return Decision{Position: c.at, Void: coverage.Void{Interval: coverage.Interval{From: hole, Next: c.at}, Reason: coverage.Seek}}
+		return seek(a, name, c.at, cov)
 	case c.at > hole && cuts(name) > 0 && !isKnown(cov):
 		return Decision{Resolve: initial(a, true), Alarm: fmt.Sprintf(
 			"position %d of %s was committed, but the sink holds nothing of it: it was restored or replaced; reading again from the earliest record",
@@ -121,6 +123,10 @@ func withStore(a sdk.Assignment, name sdk.Stream, c committed, cov *coverage.Set
 		return Decision{Position: hole, Alarm: fmt.Sprintf(
 			"the committed position %d of %s is ahead of what the sink holds (%d): the sink was restored, replaced or emptied, or a pipeline with another sink has used the group; reading again from %d",
 			c.at, name, hole, hole)}
+	case c.at >= 0 && c.at < hole && !c.ours:
+		return Decision{Position: hole, Warning: fmt.Sprintf(
+			"somebody else has committed position %d of %s, but the sink is at %d, so reading goes on there. To read records again, use twg reset",
+			c.at, name, hole)}
 	case cov.End() > 0 || c.at >= 0:
 		return Decision{Position: hole}
 	}
@@ -162,6 +168,9 @@ func initial(a sdk.Assignment, foreign bool) *sdk.Query {
 // lasting, it is recorded even if it skips nothing: after a restart the source might find
 // a later one, and what lies between would be lost without an alarm.
 func (d Decision) Resolved(position int64) Decision {
+	if d.Seeks() {
+		return d.seekWithin(position)
+	}
 	if d.atMost != nil {
 		position = min(position, *d.atMost)
 	}

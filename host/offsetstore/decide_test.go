@@ -43,7 +43,7 @@ func TestDecide(t *testing.T) {
 		{name: "broker never told", a: at(-1, "", sdk.StartLatest), cov: set(iv(0, 40)), want: 40},
 		{name: "broker ahead: sink restored", a: at(90, "i2", sdk.StartEarliest), cov: set(iv(0, 40)), want: 40, alarm: true},
 		{name: "broker ahead: sink emptied", a: at(90, "i2", sdk.StartEarliest), cov: set(), want: 0, alarm: true},
-		{name: "offset set by hand", a: at(90, "", sdk.StartEarliest), cov: set(iv(0, 40)), want: 90, void: iv(40, 90)},
+		{name: "offset set by hand", a: at(90, "", sdk.StartEarliest), cov: set(iv(0, 40)), want: -1, at: sdk.StartLatest, void: iv(40, 90)},
 		{name: "another tool's group, empty sink", a: at(90, "", sdk.StartEarliest), cov: set(), want: 90, void: iv(0, 90)},
 		{name: "the first hole, not the maximum", a: at(50, "i2", sdk.StartEarliest), cov: set(iv(0, 50), iv(60, 70)), want: 50},
 		{name: "voids count", a: at(125, "i2", sdk.StartEarliest), cov: voided, want: 130},

@@ -42,7 +42,7 @@ func (s *starter) usedPositions(ctx context.Context) map[sdk.Stream]int64 {
 func (s *starter) lowerToSecondaries(ctx context.Context, indexes []int, positions map[sdk.Stream]int64) {
 	skipping := map[sdk.Stream]sdk.Stream{} // from the store's name to the source's
 	for _, i := range indexes {
-		if stream := s.assigned[i].Stream; positions[stream] > 0 && !s.plan[i].Lasting && !s.passesCut(i) {
+		if stream := s.assigned[i].Stream; positions[stream] > 0 && !s.plan[i].Lasting && !s.plan[i].Seeks() && !s.passesCut(i) {
 			skipping[s.names[i].Stream] = stream
 		}
 	}

@@ -48,6 +48,9 @@ func (s *starter) decideOne(i int) offsetstore.Decision {
 		own = sdk.NoPosition
 	}
 	d := offsetstore.Decide(s.assigned[i], s.names[i].Stream, own, s.covered[i])
+	if d.Seeks() && s.owner.begun[s.names[i].Stream] {
+		return d.WithoutSeek()
+	}
 	d.Lasting = s.cfg.SourceCaps.KeepsStart && d.Resolve != nil && d.Resolve.At == sdk.StartEarliest
 	return d
 }

@@ -32,7 +32,18 @@ func (s *starter) begin(ctx context.Context) error {
 		s.box.post(func() { s.unregister() })
 		return fmt.Errorf("start streams: %w", sourceError{err})
 	}
+	s.noteBegun()
 	return nil
+}
+
+// noteBegun leaves out streams without a group, of which there can be ever more.
+func (s *starter) noteBegun() {
+	if s.cfg.storeManaged() {
+		return
+	}
+	for _, n := range s.names {
+		s.owner.begun[n.Stream] = true
+	}
 }
 
 // startRuns tells the source, which starts all runs or none. If it has lost some
@@ -100,6 +111,9 @@ func (s *starter) register() registered {
 func (s *starter) raiseAlarms(i int, st *stream) {
 	if a := s.plan[i].Alarm; a != "" {
 		s.alarm(a)
+	}
+	if w := s.plan[i].Warning; w != "" {
+		s.log.Warn(w)
 	}
 	switch g := st.gap; {
 	case g == nil:

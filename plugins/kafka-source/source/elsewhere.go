@@ -130,6 +130,9 @@ func (r *reader) lookAtOthers(ctx context.Context, parts []incarnated) error {
 		end, known := r.others.ends[x]
 		at := starts[x.partition]
 		if o, ok := held[x.partition]; ok && sameTopic(o.meta.incarnation(incarnation(x.id)), incarnation(x.id)) {
+			if known && at < end && end <= o.position && o.meta.Version == 0 {
+				r.log.Warn("another member has this partition, and its offset was not committed by twg; the sink may lack its records", "topic", x.topic, "partition", x.num)
+			}
 			at = max(at, o.position)
 		}
 		r.others.done[x] = known && at >= end

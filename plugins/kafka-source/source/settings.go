@@ -17,7 +17,7 @@ type Settings struct {
 	Brokers  []string `twg:"brokers,required" validate:"min=1" doc:"host:port of one or more brokers; the others are discovered from them"`
 	Topics   []string `twg:"topics" validate:"min=1" doc:"names of the topics to read"`
 	Group    string   `twg:"group" validate:"min=1" doc:"consumer group; it holds the committed positions and assigns the partitions"`
-	Start    string   `twg:"start" default:"earliest" doc:"where to begin a partition that has no stored position: earliest, latest, or a time like 2026-03-01T08:00:00Z; a partition that is added later always begins at its first record"`
+	Start    string   `twg:"start" default:"earliest" doc:"where to begin a partition that has no stored position: earliest, latest, or a time like 2026-03-01T08:00:00Z; a partition that is added later begins at its first record"`
 	ClientID string   `twg:"client_id" default:"twg" doc:"name under which brokers log and meter this client"`
 
 	TopicPattern string   `twg:"topic_pattern" doc:"instead of topics: a regular expression for whole topic names; new topics that match are picked up"`
