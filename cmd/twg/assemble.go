@@ -145,7 +145,7 @@ func pipelineConfig(p *checkedPipeline) pipeline.Config {
 		SinkCaps:    p.gate().plugin.caps,
 		Granularity: p.Granularity, TopicGranularity: p.Topics,
 		MemoryBudget: p.MemoryBudget, MaxAckDelay: p.MaxAckDelay, FileAge: p.fileAge(p.gate()), ShutdownTimeout: p.ShutdownTimeout,
-		Limits: limits, OnGap: onGap, OnDivergence: onDivergence, FlowControl: flowControl(&p.Flow),
+		Limits: limits, OnGap: onGap, OnDivergence: onDivergence, IgnoreSeeks: p.OnSeek == config.OnSeekIgnore, FlowControl: flowControl(&p.Flow),
 		Recovery: pipeline.Recovery{
 			WindowRows: r.WindowRows, WindowDuration: r.WindowDuration, LeaseTTL: r.LeaseTTL, Budget: r.Budget, Interval: r.Interval,
 		},

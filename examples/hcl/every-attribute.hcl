@@ -26,6 +26,7 @@ pipeline "orders" {
   max_ack_delay    = "10s"
   shutdown_timeout = "25s"
   on_gap           = "fail"
+  on_seek          = "follow"
   on_divergence    = "fail"
   on_reject        = "halt"
   accept_loss      = []

@@ -47,6 +47,16 @@ const (
 	OnGapContinue OnGap = "continue"
 )
 
+// OnSeek is what happens when somebody else has committed a position ahead of the sink.
+type OnSeek string
+
+const (
+	// OnSeekFollow raises an alarm and skips the records up to there.
+	OnSeekFollow OnSeek = "follow"
+	// OnSeekIgnore raises an alarm and reads them.
+	OnSeekIgnore OnSeek = "ignore"
+)
+
 // OnDivergence is what happens when a log was truncated and rewritten, so that
 // positions already read now hold different records.
 type OnDivergence string
@@ -77,6 +87,7 @@ type Pipeline struct {
 	ShutdownTimeout time.Duration
 	OnGap           OnGap
 	OnDivergence    OnDivergence
+	OnSeek          OnSeek
 	// OnReject is empty unless the file sets it.
 	OnReject OnReject
 	// AcceptLoss names source plugins whose records may be lost for good.

@@ -18,6 +18,7 @@ func CheckRoles(p *Pipeline, source *sdk.Capabilities, sinks []*sdk.Capabilities
 		case i >= len(sinks) || sinks[i] == nil:
 		case s.Gates():
 			c.gate(s, sinks[i])
+			c.seek(s, sinks[i])
 			c.checkResumable(source, s, sinks[i])
 		case s.IsTrail():
 			c.trail(s, sinks[i])
@@ -129,6 +130,13 @@ func (c *roleCheck) divergence(caps *sdk.Capabilities) {
 	if c.p.OnDivergence == OnDivergenceNewIncarnation && !caps.Renames {
 		c.problem(c.p.place, "on_divergence", "The source lacks the capability renames",
 			fmt.Sprintf("To read a log on as another stream after it was cut, the source has to call it by another name, and %q cannot. Take on_divergence away: the pipeline then halts.", c.p.Source.Plugin))
+	}
+}
+
+func (c *roleCheck) seek(s *Sink, caps *sdk.Capabilities) {
+	if c.p.OnSeek == OnSeekIgnore && !caps.OffsetStore {
+		c.problem(c.p.place, "on_seek", "The gating sink lacks the capability offset_store",
+			fmt.Sprintf("Sink %q keeps no positions, so twg has only those of the source to go by. Remove on_seek, or choose another sink.", s.Name))
 	}
 }
 

@@ -44,6 +44,9 @@ var pipelineAttributes = []attribute[*Pipeline]{
 	{"on_gap", cty.String, "fail", func(p *Pipeline, v cty.Value) error {
 		return oneOf(&p.OnGap, v, OnGapFail, OnGapContinue)
 	}},
+	{"on_seek", cty.String, "follow", func(p *Pipeline, v cty.Value) error {
+		return oneOf(&p.OnSeek, v, OnSeekFollow, OnSeekIgnore)
+	}},
 	{"on_divergence", cty.String, "fail", func(p *Pipeline, v cty.Value) error {
 		return oneOf(&p.OnDivergence, v, OnDivergenceFail, OnDivergenceNewIncarnation)
 	}},

@@ -30,15 +30,14 @@ func (d Decision) seekWithin(end int64) Decision {
 		return out
 	}
 	out.Void = coverage.Void{Interval: coverage.Interval{From: from, Next: out.Position}, Reason: coverage.Seek}
-	out.Alarm += fmt.Sprintf("skipping [%d,%d). If that was another consumer and no deliberate reset, give it its own group; "+
+	out.Alarm += fmt.Sprintf("skipping [%d,%d). If that was another consumer and no deliberate reset, give it its own group and set on_seek = \"ignore\"; "+
 		"a twg reset of this partition with --start %[1]d reads those records, and repeats the later ones", from, out.Position)
 	return out
 }
 
-// WithoutSeek is for a host that has been in the group all along. A group with members
-// cannot be reset, so the commit was another consumer's.
+// WithoutSeek skips nothing.
 func (d Decision) WithoutSeek() Decision {
 	return Decision{Position: d.Void.From, Alarm: fmt.Sprintf(
-		"another program in the group has consumed %s up to position %d; reading from %d all the same. Give it its own group",
-		d.seeking, d.Position, d.Void.From)}
+		"somebody else has committed position %d of %s; reading from %d all the same. If that was another consumer, give it its own group",
+		d.Position, d.seeking, d.Void.From)}
 }

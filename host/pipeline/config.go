@@ -72,6 +72,8 @@ type Config struct {
 	Limits          sdk.Limits
 	OnGap           GapPolicy
 	OnDivergence    DivergencePolicy
+	// IgnoreSeeks goes by the store even if somebody else has committed a later position.
+	IgnoreSeeks bool
 	// UntilCaughtUp ends the run once everything that the source had at its
 	// start is durable and committed; with ErrTopicsAbsent if a topic is
 	// missing.

@@ -48,7 +48,7 @@ func (s *starter) decideOne(i int) offsetstore.Decision {
 		own = sdk.NoPosition
 	}
 	d := offsetstore.Decide(s.assigned[i], s.names[i].Stream, own, s.covered[i])
-	if d.Seeks() && s.owner.begun[s.names[i].Stream] {
+	if d.Seeks() && (s.cfg.IgnoreSeeks || s.owner.begun[s.names[i].Stream]) { // a group with members cannot be reset
 		return d.WithoutSeek()
 	}
 	d.Lasting = s.cfg.SourceCaps.KeepsStart && d.Resolve != nil && d.Resolve.At == sdk.StartEarliest

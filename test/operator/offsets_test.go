@@ -18,15 +18,17 @@ func (w *world) setOffset(at int64) {
 
 func TestAnOffsetSetByHandIsReported(t *testing.T) {
 	for name, c := range map[string]struct {
-		offset     int64
-		says, want string
+		offset             int64
+		policy, says, want string
 	}{
-		"back":           {0, "use twg reset", "a b c d e"},
-		"forward":        {2, "skipping [1,2)", "a c d e"},
-		"beyond the end": {5, "skipping [1,3)", "a d e"},
+		"back":           {0, "", "use twg reset", "a b c d e"},
+		"forward":        {2, "", "skipping [1,2)", "a c d e"},
+		"beyond the end": {5, "", "skipping [1,3)", "a d e"},
+		"ignored":        {2, `on_seek = "ignore"`, "all the same", "a b c d e"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, from(topic, table))
+			w.edit("{", "{\n"+c.policy)
 			w.source.add("a")
 			w.sh(catchUp, 0)
 			w.source.add("b", "c")

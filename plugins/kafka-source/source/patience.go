@@ -41,7 +41,7 @@ var rules = []*rule{
 	{forever, []error{kerr.RebalanceInProgress, kerr.IllegalGeneration, kerr.UnknownMemberID, kerr.MemberIDRequired, kerr.StaleMemberEpoch, kerr.FencedMemberEpoch}, "the group is changing"},
 	{forever, []error{kerr.UnknownServerError, kerr.BrokerNotAvailable, kerr.FencedLeaderEpoch, kerr.RebootstrapRequired}, "if it lasts, see the broker's log"},
 	{forever, []error{kerr.OffsetOutOfRange}, "a gap is reported once the log's bounds or leader epochs confirm it"},
-	{forever, []error{kerr.InconsistentGroupProtocol}, "the group has members that share out its partitions in another way: name another group, or stop them; twg then skips what they have consumed"},
+	{forever, []error{kerr.InconsistentGroupProtocol}, "the group has members that share out its partitions in another way: name another group, or stop them; twg then skips what they have consumed, unless on_seek = \"ignore\""},
 	{forever, []error{kerr.GroupMaxSizeReached}, "the group is full: stop a member, or raise group.max.size"},
 	{forever, []error{kerr.UnreleasedInstanceID}, "a member with this instance_id is running, or its session has not ended yet"},
 	{forever, []error{login.ErrIssuerDown}, "check that sasl.token_url can be reached"},
