@@ -8,6 +8,9 @@ type Typed struct {
 	Tables []Table `json:"tables,omitempty"`
 	// Files names the folders that get a file from this commit.
 	Files []string `json:"files,omitempty"`
+	// Newest has the number of the last commit that wrote to each of those folders; in a
+	// checkpoint, to all. Older programs leave it out.
+	Newest map[string]uint64 `json:"newest,omitempty"`
 	// Retries counts the commits so far that retried refused records. It is set in
 	// those commits and in checkpoints.
 	Retries uint64 `json:"retries,omitempty"`

@@ -101,7 +101,7 @@ func TestAStartWarnsOfAHoleInATable(t *testing.T) {
 		t.Fatalf("merged files are not missing: %s", said)
 	}
 	middle := w.names("a")[2]
-	w.start().fill(18, 24)
+	w.start().fill(18, 21, 24)
 	w.mem.Delete("a/" + middle)
 	if w.start().fill(24, 30); !strings.Contains(said.String(), "files=1") || !strings.Contains(said.String(), middle) {
 		t.Errorf("want a warning of %s: %s", middle, said)

@@ -14,7 +14,7 @@ func TestANewTableDoesNotTakeOverAnothersPositions(t *testing.T) {
 	put := func(name string, s sdk.Stream, topics ...string) error {
 		a, c := &actor{world: w, Sink: New()}, sdk.Contract{Name: name, Columns: contractA.Columns, Topics: topics}
 		settings := sdk.NewSettings(fmt.Appendf(nil, `{"dir":%q,"mode":"append","table":"{contract}"}`, dir))
-		if _, diags := a.Configure(settings.WithContracts([]sdk.Contract{c})); diags.HasErrors() {
+		if _, diags := a.Configure(settings.WithContracts([]sdk.Contract{c, {Name: "rest", Columns: c.Columns, Topics: topics}})); diags.HasErrors() {
 			t.Fatal(diags)
 		}
 		return a.put(c, s, 0, 1)

@@ -66,13 +66,40 @@ func TestACopyMadeWhileWritingIsMendedOrRefused(t *testing.T) {
 	})
 }
 
+func TestMissingFilesAreNoticed(t *testing.T) {
+	for name, lose := range map[string]func(world, *actor) []string{
+		"of a table that has long been quiet": func(w world, a *actor) []string {
+			a.Sink.dir.Log.Links().Every = 2
+			for p := range int64(10) {
+				w.must(a.put(contractB, streamA, 18+p, p))
+			}
+			return []string{"a/" + w.names("a")[3]}
+		},
+		"before one that was still staged": func(w world, _ *actor) []string { return []string{"a/" + w.names("a")[2]} },
+		"of all refused records": func(w world, _ *actor) (names []string) {
+			for _, name := range w.names("_refused") {
+				names = append(names, "_refused/"+name)
+			}
+			return names
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := world{t, disk.NewMem(), true}
+			for _, name := range lose(w, w.start().fill(0, 6, 12, 18)) {
+				w.mem.Delete(name)
+			}
+			w.fails(w.start().write(30, 36), "is missing")
+		})
+	}
+}
+
 func TestAFolderGoesOnWithoutItsNewestFileIfToldTo(t *testing.T) {
 	w := world{t, disk.NewMem(), true}
 	w.start().fill(0, 6, 12)
 	for folder, blank := range map[string]string{"a/": "a/000000000001.parquet", "_refused/": "000000000001.parquet"} {
 		newest := slices.Max(w.names(folder))
 		w.mem.Delete(folder + newest)
-		w.fails(w.start().write(12, 18), newest+", its folder's newest file, is missing")
+		w.fails(w.start().write(12, 18), newest+", one of its folder's newest files, is missing")
 		w.mem.Put(folder+newest, w.mem.Bytes(blank))
 	}
 	w.must(w.start().fill(12, 18).merge())

@@ -37,7 +37,7 @@ func (codec) Read(r io.ReaderAt, size int64) (*footer.Footer, error) {
 }
 
 func checkFolders(t *footer.Typed) error {
-	names := slices.Clone(t.Files)
+	names := slices.AppendSeq(slices.Clone(t.Files), maps.Keys(t.Newest))
 	for _, declared := range t.Tables {
 		names = append(names, declared.Name)
 	}
@@ -55,13 +55,14 @@ func (c codec) Write(w io.Writer, f *footer.Footer) error {
 	return c.Codec.Write(w, f)
 }
 
-// Apply has nothing to forget at a checkpoint: tables and retries only grow.
+// Apply has nothing to forget at a checkpoint: tables, files and retries only grow.
 func (c codec) Apply(f *footer.Footer) error {
 	c.log.mu.Lock()
 	defer c.log.mu.Unlock()
 	for _, t := range f.Typed.Tables {
 		c.log.tables[t.Name] = t
 	}
+	maps.Copy(c.log.newest, f.Typed.Newest)
 	c.log.retries = max(c.log.retries, f.Typed.Retries)
 	return c.Codec.Apply(f)
 }
@@ -70,7 +71,7 @@ func (c codec) Whole() *footer.Footer {
 	f := c.Codec.Whole()
 	c.log.mu.Lock()
 	defer c.log.mu.Unlock()
-	f.Typed = &footer.Typed{Tables: slices.Collect(maps.Values(c.log.tables)), Retries: c.log.retries}
+	f.Typed = &footer.Typed{Tables: slices.Collect(maps.Values(c.log.tables)), Newest: maps.Clone(c.log.newest), Retries: c.log.retries}
 	return f
 }
 

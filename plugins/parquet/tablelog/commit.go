@@ -64,7 +64,9 @@ func (d *Draft) link(ctx context.Context, f *footer.Footer, claims []dirlog.Clai
 }
 
 func (d *Draft) stage(n uint64, f *footer.Footer) error {
+	f.Typed.Newest = map[string]uint64{}
 	for k, folder := range f.Typed.Files {
+		f.Typed.Newest[folder] = n
 		if err := d.files[folder].temp.Link(stagedName(n, f, k)); err != nil && !errors.Is(err, fs.ErrExist) {
 			return err
 		}

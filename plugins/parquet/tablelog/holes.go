@@ -40,6 +40,9 @@ func (l *Log) history(ctx context.Context) (h history, err error) {
 func (h *history) add(n uint64, commit *footer.Footer) {
 	if n == 1 || commit.Kind == footer.Checkpoint {
 		h.base = n
+		for name, newest := range commit.Typed.Newest {
+			h.written[name] = append(h.written[name], newest)
+		}
 	}
 	for _, name := range commit.Typed.Files {
 		h.written[name] = append(h.written[name], n)
@@ -51,9 +54,10 @@ type hole struct {
 	placedPart
 	// blank has no rows, and can stand in for it.
 	blank placedPart
-	// after is the last commit of the file before it.
-	after uint64
-	// atEnd says that the folder has no newer file either.
+	// unbounded says that files of commits before the history may be missing too.
+	unbounded bool
+	// atEnd says that the folder has no newer file, except that of the last commit, which
+	// opening the log may have published.
 	atEnd bool
 }
 
@@ -73,7 +77,7 @@ func (l *Log) Holes(ctx context.Context) (paths []string, _ error) {
 // holes are in the order of their commits.
 func (l *Log) holes(h history) (all []hole, _ error) {
 	for _, name := range slices.Sorted(maps.Keys(h.written)) {
-		holes, err := l.holesIn(name, h.written[name])
+		holes, err := l.holesIn(name, h)
 		if err != nil {
 			return nil, err
 		}
@@ -83,22 +87,29 @@ func (l *Log) holes(h history) (all []hole, _ error) {
 	return all, nil
 }
 
-func (l *Log) holesIn(name string, numbers []uint64) (holes []hole, _ error) {
+func (l *Log) holesIn(name string, h history) (holes []hole, _ error) {
 	folder, err := l.Folder(name)
 	if err != nil {
 		return nil, err
 	}
-	blank := placedPart{Header, folder}
-	if name == Refused {
-		blank.folder = tableIn(l.root)
-	}
-	listing, err := folder.List()
-	live := slices.DeleteFunc(listing.Live, func(p parts.Part) bool { return p == Header })
+	live, blank, err := l.remaining(name, folder)
+	numbers := slices.Compact(slices.Sorted(slices.Values(h.written[name])))
 	for _, n := range numbers {
 		i, _ := slices.BinarySearchFunc(live, n, func(p parts.Part, n uint64) int { return cmp.Compare(p.Last, n) })
 		if i > 0 && (i == len(live) || live[i].First > n) {
-			holes = append(holes, hole{placedPart{parts.Of(n), folder}, blank, live[i-1].Last, i == len(live)})
+			holes = append(holes, hole{placedPart: placedPart{parts.Of(n), folder}, blank: blank,
+				unbounded: live[i-1].Last < min(numbers[0], h.base-1), atEnd: i == len(live) || live[i] == parts.Of(h.last)})
 		}
 	}
 	return holes, err
+}
+
+// remaining lists the files that retention has left. Refused records have no retention,
+// so a made-up part comes before them.
+func (l *Log) remaining(name string, folder parts.Folder) (live []parts.Part, blank placedPart, _ error) {
+	listing, err := folder.List()
+	if name == Refused {
+		return append([]parts.Part{{}}, listing.Live...), placedPart{Header, tableIn(l.root)}, err
+	}
+	return slices.DeleteFunc(listing.Live, func(p parts.Part) bool { return p == Header }), placedPart{Header, folder}, err
 }

@@ -40,12 +40,13 @@ type Log struct {
 	mu      sync.Mutex
 	folders map[string]disk.Dir
 	tables  map[string]footer.Table
+	newest  map[string]uint64
 	retries uint64
 }
 
 // Open opens a typed directory, or makes an empty one typed. root stays the caller's.
 func Open(ctx context.Context, root disk.Dir) (*Log, error) {
-	l := &Log{root: root, folders: map[string]disk.Dir{}, tables: map[string]footer.Table{}}
+	l := &Log{root: root, folders: map[string]disk.Dir{}, tables: map[string]footer.Table{}, newest: map[string]uint64{}}
 	if err := l.open(ctx); err != nil {
 		l.Close()
 		return nil, linklog.OpError("open typed directory "+root.Path(), err)

@@ -47,7 +47,7 @@ func (e ends) check() error {
 		return nil
 	}
 	newest := e.missing[len(e.missing)-1]
-	return sdk.Errorf(sdk.KindFatal, "", "%s, its folder's newest file, is missing; %s. To go on without the missing rows, copy %s to that name",
+	return sdk.Errorf(sdk.KindFatal, "", "%s, one of its folder's newest files, is missing; %s. To go on without the missing rows, copy %s to that name",
 		newest.path(), e.advice(), newest.blank.path())
 }
 
@@ -58,7 +58,7 @@ func (e ends) advice() string {
 		cut = e.missing[0].Last
 	}
 	splitsMerged := slices.ContainsFunc(e.files, func(p placedPart) bool { return p.First < cut && cut <= p.Last })
-	mayLackMore := slices.ContainsFunc(e.missing, func(h hole) bool { return h.after+1 < e.base })
+	mayLackMore := slices.ContainsFunc(e.missing, func(h hole) bool { return h.unbounded })
 	if e.base == 0 || e.base >= cut || splitsMerged || mayLackMore {
 		return startOver
 	}
