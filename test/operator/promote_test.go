@@ -80,3 +80,14 @@ func TestANewRawStartsWhereASecondaryEnds(t *testing.T) {
 		t.Errorf("raw holds %q and the secondary %q", raw, old)
 	}
 }
+
+func TestAPromotedSecondaryNoticesThatAnIdleFileIsRewritten(t *testing.T) {
+	w := newWorld(t, from(func(*world) source {
+		return source{block: "source \"file-source\" {\nconfig {\ncluster = \"c\"\npath = \"in.log\"\n}\n}"}
+	}, table, table))
+	w.sh(`printf 'a\nb\n' > in.log && `+catchUp, 0)
+	w.rearrange(w.sinks[1])
+	w.sh(catchUp, 0)
+	w.sh(`printf 'a\nc\nd\n' > in.log && `+catchUp, 0)
+	w.want("a a b c d")
+}

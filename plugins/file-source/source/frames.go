@@ -84,6 +84,19 @@ func (w *frames) flush(ctx context.Context) error {
 	if w.span.Next == w.span.From {
 		return nil
 	}
+	return w.send(ctx)
+}
+
+// vouch sends only a cursor for an idle file that was resumed without one, as by a promoted
+// secondary. Nobody could tell later that it was cut and filled again.
+func (w *frames) vouch(ctx context.Context) error {
+	if w.tn.witness.End > 0 || w.span.Next == 0 || w.r.limits.OnlyIncarnation != "" {
+		return nil
+	}
+	return w.send(ctx)
+}
+
+func (w *frames) send(ctx context.Context) error {
 	if w.span.Next >= sdk.MaxPosition {
 		return sdk.Errorf(sdk.KindFatal, "read "+w.tn.path, "position %d passes 2^48, which a record id cannot hold", w.span.Next)
 	}

@@ -185,6 +185,9 @@ func (p *pass) finish(ctx context.Context, tn *turn) error {
 	if err := p.out.flush(ctx); err != nil {
 		return err
 	}
+	if err := p.out.vouch(ctx); err != nil {
+		return err
+	}
 	p.lagInPlace(tn, p.out.next())
 	if !p.set.Follow {
 		p.events.Ended([]uint64{tn.run})
