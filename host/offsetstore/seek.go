@@ -24,7 +24,7 @@ func (d Decision) Seeks() bool { return d.seeking != nil }
 // seekWithin stops at the log's end: a void beyond it would drop records yet to come.
 func (d Decision) seekWithin(end int64) Decision {
 	out, from := Decision{Position: max(d.Void.From, min(d.Position, end))}, d.Void.From
-	out.Alarm = fmt.Sprintf("somebody else has committed position %d of %s, whose log ends at %d; ", d.Position, d.seeking, end)
+	out.Alarm = fmt.Sprintf("somebody else has committed position %d of %s, which can be read up to %d; ", d.Position, d.seeking, end)
 	if out.Position == from {
 		out.Alarm += fmt.Sprintf("going on at %d", from)
 		return out

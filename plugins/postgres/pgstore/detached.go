@@ -13,17 +13,22 @@ import (
 // Each one is therefore noted in targets before it gets rows. The key has the oid
 // of the raw table, so that a note from a dump does not count.
 const (
-	notePartitionsSQL = `insert into {targets} select format('partition %s of %s', relid::oid, $1::oid), relid, 0
-		from pg_partition_tree($1::oid) where isleaf order by 1 on conflict do nothing`
+	unnotedSQL = `select note, relid, 0 from pg_partition_tree($1::oid), format('partition %s of %s', relid::oid, $1::oid) note
+		where isleaf and not exists (select from {targets} where target = note) order by 1`
 	detachedSQL = `select target, c.oid::regclass::text,
 			has_table_privilege(c.oid, 'select') and has_schema_privilege(relnamespace, 'usage') and not row_security_active(c.oid)
 		from {targets} join pg_class c on c.oid = table_oid join pg_attribute on attrelid = c.oid and attname = '_twg_record_id' and atttypid = 'uuid'::regtype
 		where target = format('partition %s of %s', table_oid, $1::oid) and c.oid not in (select relid from pg_partition_tree($1::oid)) order by 2`
 )
 
-func (st *Store) notePartitions(ctx context.Context, q querier) (err error) {
-	if st.table.Partitioned {
-		_, err = q.Exec(ctx, st.t.expand(notePartitionsSQL), st.table.OID)
+// notePartitions looks first, so that a role which only reads needs no right to insert.
+func (st *Store) notePartitions(ctx context.Context, q querier) error {
+	if !st.table.Partitioned {
+		return nil
+	}
+	unnoted, err := q.Exec(ctx, st.t.expand(unnotedSQL), st.table.OID)
+	if err == nil && unnoted.RowsAffected() > 0 {
+		_, err = q.Exec(ctx, st.t.expand("insert into {targets} "+unnotedSQL+" on conflict do nothing"), st.table.OID)
 	}
 	return err
 }

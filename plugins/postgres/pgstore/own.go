@@ -48,11 +48,11 @@ func (st *Store) queueOwn(b *pgx.Batch, c *Change) {
 
 // own reads what the table holds of streams, gated or not.
 func (st *Store) own(ctx context.Context, q querier, lane string, streams []sdk.Stream) (map[sdk.Stream]*sdk.StreamCoverage, error) {
-	out, err := st.lane(ctx, q, sdk.LaneRaw, streams)
+	own, err := st.lane(ctx, q, lane, streams) // first, since a promotion moves it to raw
 	if err != nil {
 		return nil, err
 	}
-	own, err := st.lane(ctx, q, lane, streams)
+	out, err := st.lane(ctx, q, sdk.LaneRaw, streams)
 	if err != nil {
 		return nil, err
 	}

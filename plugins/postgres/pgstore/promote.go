@@ -3,6 +3,7 @@ package pgstore
 import (
 	"context"
 	"maps"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 
@@ -14,10 +15,10 @@ import (
 // A table that becomes the gate keeps what it took as a secondary. Otherwise a socket would
 // number its records from 0 again, and they would be dropped as repeats.
 
-// queuePromotion enters that in lane raw. The streams' rows must be locked.
+// queuePromotion moves that to lane raw. The streams' rows must be locked.
 func (st *Store) queuePromotion(ctx context.Context, q querier, b *pgx.Batch, found map[sdk.Stream]stream) error {
-	taken, err := st.takenAsSecondary(ctx, q, found)
-	if err != nil || len(taken) == 0 {
+	taken, rows, err := st.takenAsSecondary(ctx, q, found)
+	if err != nil || len(rows) == 0 {
 		return err
 	}
 	raw, err := st.readRaw(ctx, q, found)
@@ -25,10 +26,21 @@ func (st *Store) queuePromotion(ctx context.Context, q querier, b *pgx.Batch, fo
 		return err
 	}
 	for k, set := range taken {
-		st.queueRecord(b, found[k], raw[found[k].id], sdk.CoverageRecord{Stream: k, Held: set.Held()})
+		s := found[k]
+		if set.End() > raw[s.id].FirstHole() { // older cursors do not speak for those rows
+			b.Queue("delete from "+st.t.cursors+" where stream = $1", s.id)
+		}
+		st.queueRecord(b, s, raw[s.id], sdk.CoverageRecord{Stream: k, Held: set.Held()})
+	}
+	for _, i := range rows {
+		b.Queue(st.t.expand(forgetPromoted), i.stream, i.From, i.Next)
 	}
 	return nil
 }
+
+// forgetPromoted leaves an interval that a session is extending for the next time.
+const forgetPromoted = `delete from {coverage} where ctid = (select ctid from {coverage}
+	where stream = $1 and lane = '' and reason = '' and from_position = $2 and next_position = $3 for update skip locked)`
 
 // rawOncePromoted includes it for streams that were never acquired, since a host looks at
 // coverage to choose which to acquire.
@@ -37,21 +49,28 @@ func (st *Store) rawOncePromoted(ctx context.Context, q querier, lane string, st
 	if err != nil {
 		return nil, err
 	}
-	raw, err := st.laneOf(ctx, q, lane, found)
-	maps.DeleteFunc(found, func(_ sdk.Stream, s stream) bool { return !s.epoch.IsZero() })
-	if err != nil || len(found) == 0 {
-		return raw, err
+	fresh := maps.Clone(found)
+	maps.DeleteFunc(fresh, func(_ sdk.Stream, s stream) bool { return !s.epoch.IsZero() })
+	taken, _, err := st.takenAsSecondary(ctx, q, fresh) // first, since another host may be moving it
+	if err != nil {
+		return nil, err
 	}
-	taken, err := st.takenAsSecondary(ctx, q, found)
-	for k, set := range taken {
-		raw[k].Set.Merge(set)
+	raw, err := st.laneOf(ctx, q, lane, found)
+	for k, c := range raw {
+		if taken[k] != nil {
+			c.Set.Merge(taken[k])
+		}
 	}
 	return raw, err
 }
 
-func (st *Store) takenAsSecondary(ctx context.Context, q querier, found map[sdk.Stream]stream) (map[sdk.Stream]*coverage.Set, error) {
+func (st *Store) takenAsSecondary(ctx context.Context, q querier, found map[sdk.Stream]stream) (_ map[sdk.Stream]*coverage.Set, stored []interval, err error) {
+	if len(found) == 0 {
+		return nil, nil, nil
+	}
 	names, taken := namesOf(found), map[sdk.Stream]*coverage.Set{}
-	rows, err := st.rows(ctx, q, sdk.LaneOwn, names)
+	stored, err = st.rows(ctx, q, sdk.LaneOwn, names)
+	rows := slices.Clone(stored)
 	if err == nil && len(rows) > 0 && !st.table.Typed {
 		err = st.trimToRows(ctx, q, names, rows)
 	}
@@ -61,7 +80,7 @@ func (st *Store) takenAsSecondary(ctx context.Context, q querier, found map[sdk.
 		}
 		i.addTo(taken[names[i.stream]])
 	}
-	return taken, err
+	return taken, stored, err
 }
 
 // trimToRows leaves out what lies before a stream's first row. A secondary may have its own

@@ -12,7 +12,8 @@ import (
 const (
 	firstSQL     = `select s.n - 1, r."position" from ` + eachSpanSQL + `, lateral (` + rowsSQL + ` limit 1) r`
 	countSQL     = `select count(*) from ` + spanRowsSQL
-	elsewhereSQL = `select exists (select from ` + spanRowsSQL + ` where not exists (select from %s raw where raw."_twg_record_id" = r."_twg_record_id"))`
+	elsewhereSQL = `select exists (select from ` + eachSpanSQL + ` join %s r on r."_twg_record_id" between s.low and s.high
+		where not exists (select from %s raw where raw."_twg_record_id" = r."_twg_record_id"))`
 )
 
 // FirstRows is a query for the index and the first position of each span that has a row.
@@ -30,7 +31,8 @@ func Dense(ctx context.Context, conn *pgx.Conn, table string, spans []sdk.Span) 
 	return rows == positions, err
 }
 
-// Elsewhere reports whether other has rows of the spans that the table lacks.
+// Elsewhere reports whether other has rows of the spans that the table lacks. It goes by ids
+// alone, since other may have lost columns.
 func Elsewhere(ctx context.Context, conn *pgx.Conn, table, other string, spans []sdk.Span) (found bool, err error) {
 	err = conn.QueryRow(ctx, fmt.Sprintf(elsewhereSQL, other, table), arguments(spans)...).Scan(&found)
 	return found, err

@@ -23,6 +23,7 @@ func TestAReplayGivesNothingWhileItsRowsAreDetached(t *testing.T) {
 		"partly copied back":      {detach + refill + " limit 1", "odd was detached"},
 		"unreadable":              {detach + hide, "Grant select"},
 		"attached again":          {change: sparse + detach + "alter table raw attach partition odd for values with (modulus 2, remainder 1)"},
+		"copied back and slimmed": {change: sparse + detach + refill + "; alter table odd drop headers"},
 		"copied back":             {change: sparse + detach + refill},
 		"unreadable, copied back": {change: detach + hide + refill},
 		"copied back and dropped": {change: sparse + detach + refill + "; drop table odd"},
