@@ -2,15 +2,18 @@ package sink
 
 import (
 	"cmp"
+	"io/fs"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 
 	"pgregory.net/rapid"
 
 	"github.com/twg-io/twg/plugins/parquet/disk"
+	"github.com/twg-io/twg/plugins/parquet/tablelog"
 )
 
 // copyOf takes each folder from the state that at chooses.
@@ -105,4 +108,34 @@ func TestAFolderGoesOnWithoutItsNewestFileIfToldTo(t *testing.T) {
 	w.must(w.start().fill(12, 18).merge())
 	w.must(w.start().retry(0, 15))
 	w.must(samePositions("rows", w.visible(), []int64{0, 1, 2, 4, 5, 7, 11, 13, 14, 15, 16, 17}))
+}
+
+// failingOnce fails the Open at which left reaches 0.
+type failingOnce struct {
+	disk.Dir
+	left *int
+}
+
+func (d failingOnce) Open(name string) (disk.Reader, error) {
+	if *d.left--; *d.left == 0 {
+		return nil, &fs.PathError{Op: "open", Path: name, Err: syscall.EIO}
+	}
+	return d.Dir.Open(name)
+}
+
+func (d failingOnce) Sub(name string) (disk.Dir, error) {
+	sub, err := d.Dir.Sub(name)
+	return failingOnce{sub, d.left}, err
+}
+
+func TestAReadErrorHidesNoMissingFile(t *testing.T) {
+	w := world{t, disk.NewMem(), true}
+	w.start().fill(0, 6, 12)
+	w.mem.Delete("a/" + w.names("a")[2])
+	for n, left := 1, 0; left <= 0; n++ {
+		left = n
+		if _, err := tablelog.Open(t.Context(), failingOnce{w.mem.Dir(), &left}); err == nil {
+			t.Fatalf("the directory opens if read %d fails", n)
+		}
+	}
 }

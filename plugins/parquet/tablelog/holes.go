@@ -3,6 +3,7 @@ package tablelog
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"slices"
 
@@ -27,12 +28,13 @@ func (l *Log) history(ctx context.Context) (h history, err error) {
 	h.written = map[string][]uint64{}
 	h.last, err = l.Commits.Newest(ctx)
 	for n := h.last; err == nil && n > h.last-min(h.last, recentCommits); n-- {
-		commit, unreadable := commits.Footer(parts.Of(n))
-		if unreadable != nil || commit.Typed == nil { // it is before a checkpoint, or the log had not opened
-			break
+		commit, failed := commits.Footer(parts.Of(n))
+		if _, damaged := errors.AsType[*parts.DamagedError](failed); damaged || errors.Is(failed, parts.ErrGone) {
+			break // the log has opened, so it does not need this commit
 		}
-		h.add(n, commit)
-		err = ctx.Err()
+		if err = cmp.Or(failed, ctx.Err()); err == nil && commit.Typed != nil {
+			h.add(n, commit)
+		}
 	}
 	return h, err
 }
