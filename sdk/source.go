@@ -142,6 +142,10 @@ type Assignment struct {
 	// Initial is where to begin when nobody has a position.
 	Initial     StartAt
 	TimestampMS int64
+	// Cohort names the streams to which Initial applies once, together, such as a
+	// topic's partitions. A stream begins at its earliest record instead if the host finds
+	// that it came later. If Cohort is empty, Initial always applies.
+	Cohort string
 }
 
 // Events is what a source tells the host. All methods may be called from any

@@ -24,6 +24,8 @@ type StreamQuery struct {
 	// names the last of them as After. Their order is the store's choice.
 	Limit int
 	After *Stream
+	// Gated means that only the streams of LaneRaw are needed. A start waits for the answer.
+	Gated bool
 }
 
 // ListStreams asks a store that may be no StreamLister.

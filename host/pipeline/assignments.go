@@ -34,11 +34,12 @@ type assignments struct {
 	droppedAt      time.Time // when an assignment last ended
 	endsReportedAt time.Time // when the source last said where streams end
 
-	// starting is held by the active starter. It guards acquired and begun, whose streams
+	// starting is held by the active starter. It guards the rest, whose streams
 	// have the store's names.
 	starting chan struct{}
 	acquired *pastEpochs
 	begun    map[sdk.Stream]bool // as a member of a group
+	resumed  map[string]bool     // cohorts that were begun by commits which the group has lost
 }
 
 // assignmentHooks connect assignments to the other owners. They run on the loop.
@@ -59,7 +60,8 @@ func newAssignments(e *env, gate *ackgate.Gate, commits *committer, lanes laneCo
 	return &assignments{
 		env: e, assignmentHooks: hooks, gate: gate, commits: commits, lanes: lanes,
 		streams: map[sdk.Stream]*stream{}, byKey: map[sdk.Stream]*stream{}, byRun: map[uint64]*stream{}, lastRun: sinksession.RandomID(),
-		strays: map[sdk.Stream][]uint64{}, begun: map[sdk.Stream]bool{}, starting: make(chan struct{}, 1), acquired: newPastEpochs(), witnesses: witnesses{},
+		strays: map[sdk.Stream][]uint64{}, begun: map[sdk.Stream]bool{}, resumed: map[string]bool{},
+		starting: make(chan struct{}, 1), acquired: newPastEpochs(), witnesses: witnesses{},
 	}
 }
 

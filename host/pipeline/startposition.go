@@ -11,6 +11,9 @@ import (
 
 // decide chooses the start positions, resolving symbolic ones in a single request.
 func (s *starter) decide(ctx context.Context) error {
+	if err := s.findLatecomers(ctx); err != nil {
+		return err
+	}
 	s.plan = make([]offsetstore.Decision, len(s.assigned))
 	var queries []sdk.Query
 	var asked []int

@@ -25,14 +25,6 @@ func (r supervisedRecovery) Streams(ctx context.Context) ([]sdk.Stream, error) {
 	return withRecoveryStore(ctx, r, func(st sdk.RecoveryStore) ([]sdk.Stream, error) { return st.Streams(ctx) })
 }
 
-func (r supervisedRecovery) ListStreams(ctx context.Context, q sdk.StreamQuery) (streams []sdk.Stream, more bool, err error) {
-	streams, err = withRecoveryStore(ctx, r, func(st sdk.RecoveryStore) (got []sdk.Stream, err error) {
-		got, more, err = sdk.ListStreams(ctx, st, q)
-		return got, err
-	})
-	return streams, more, err
-}
-
 func (r supervisedRecovery) Floors(ctx context.Context, lane string, streams []sdk.Stream) ([]sdk.Floors, error) {
 	return withRecoveryStore(ctx, r, func(st sdk.RecoveryStore) ([]sdk.Floors, error) { return st.Floors(ctx, lane, streams) })
 }

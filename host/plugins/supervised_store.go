@@ -36,6 +36,14 @@ func (o supervisedStore) Record(ctx context.Context, lane string, records []sdk.
 	return o.with(ctx, func(st sdk.OffsetStore) error { return st.Record(ctx, lane, records) })
 }
 
+func (o supervisedStore) ListStreams(ctx context.Context, q sdk.StreamQuery) (out []sdk.Stream, more bool, err error) {
+	err = o.with(ctx, func(st sdk.OffsetStore) (err error) {
+		out, more, err = st.(sdk.StreamLister).ListStreams(ctx, q)
+		return err
+	})
+	return out, more, err
+}
+
 // supervisedReplay forwards Replay to the current process.
 type supervisedReplay struct{ s *Supervisor }
 

@@ -3427,7 +3427,10 @@ type Assignment struct {
 	TimestampMs          int64   `protobuf:"varint,5,opt,name=timestamp_ms,json=timestampMs,proto3" json:"timestamp_ms,omitempty"`
 	// The committed position was stored by a Commit of this kind of source, not
 	// by hand or by another program.
-	Marked        bool `protobuf:"varint,6,opt,name=marked,proto3" json:"marked,omitempty"`
+	Marked bool `protobuf:"varint,6,opt,name=marked,proto3" json:"marked,omitempty"`
+	// Names the streams to which initial applies once, together. The host ignores
+	// initial if it finds that the stream came later. Empty: initial always applies.
+	Cohort        []byte `protobuf:"bytes,7,opt,name=cohort,proto3" json:"cohort,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3502,6 +3505,13 @@ func (x *Assignment) GetMarked() bool {
 		return x.Marked
 	}
 	return false
+}
+
+func (x *Assignment) GetCohort() []byte {
+	if x != nil {
+		return x.Cohort
+	}
+	return nil
 }
 
 type Resolve struct {
@@ -8447,9 +8457,11 @@ func (x *CompleteWindowsRequest) GetCompletions() []*CompleteWindowRequest {
 type StreamsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A lane. A stream is not needed if it holds all that raw holds or has pruned.
-	Lacking       string  `protobuf:"bytes,1,opt,name=lacking,proto3" json:"lacking,omitempty"`
-	Limit         uint32  `protobuf:"varint,2,opt,name=limit,proto3" json:"limit,omitempty"` // so many are enough for one call; 0: all
-	After         *Stream `protobuf:"bytes,3,opt,name=after,proto3" json:"after,omitempty"`  // the last one of the previous call, in the store's own order
+	Lacking string  `protobuf:"bytes,1,opt,name=lacking,proto3" json:"lacking,omitempty"`
+	Limit   uint32  `protobuf:"varint,2,opt,name=limit,proto3" json:"limit,omitempty"` // so many are enough for one call; 0: all
+	After   *Stream `protobuf:"bytes,3,opt,name=after,proto3" json:"after,omitempty"`  // the last one of the previous call, in the store's own order
+	// Only the streams of lane raw are needed.
+	Gated         bool `protobuf:"varint,4,opt,name=gated,proto3" json:"gated,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8503,6 +8515,13 @@ func (x *StreamsRequest) GetAfter() *Stream {
 		return x.After
 	}
 	return nil
+}
+
+func (x *StreamsRequest) GetGated() bool {
+	if x != nil {
+		return x.Gated
+	}
+	return false
 }
 
 // Every stream that the store has an epoch or coverage of, in any lane.
@@ -8996,7 +9015,7 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\bbypassed\x18\x0e \x01(\rR\bbypassed\x12\x14\n" +
 	"\x05frame\x18\x0f \x01(\fR\x05frame\"8\n" +
 	"\bAssigned\x12,\n" +
-	"\astreams\x18\x01 \x03(\v2\x12.twg.v1.AssignmentR\astreams\"\xed\x01\n" +
+	"\astreams\x18\x01 \x03(\v2\x12.twg.v1.AssignmentR\astreams\"\x85\x02\n" +
 	"\n" +
 	"Assignment\x12&\n" +
 	"\x06stream\x18\x01 \x01(\v2\x0e.twg.v1.StreamR\x06stream\x12\x1c\n" +
@@ -9004,7 +9023,8 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x15committed_incarnation\x18\x03 \x01(\fR\x14committedIncarnation\x12)\n" +
 	"\ainitial\x18\x04 \x01(\x0e2\x0f.twg.v1.StartAtR\ainitial\x12!\n" +
 	"\ftimestamp_ms\x18\x05 \x01(\x03R\vtimestampMs\x12\x16\n" +
-	"\x06marked\x18\x06 \x01(\bR\x06marked\"L\n" +
+	"\x06marked\x18\x06 \x01(\bR\x06marked\x12\x16\n" +
+	"\x06cohort\x18\a \x01(\fR\x06cohort\"L\n" +
 	"\aResolve\x12\x18\n" +
 	"\arequest\x18\x01 \x01(\x04R\arequest\x12'\n" +
 	"\aqueries\x18\x02 \x03(\v2\r.twg.v1.QueryR\aqueries\"s\n" +
@@ -9322,11 +9342,12 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x05fence\x18\x02 \x01(\x04R\x05fence\"\x16\n" +
 	"\x14RenewWindowsResponse\"Y\n" +
 	"\x16CompleteWindowsRequest\x12?\n" +
-	"\vcompletions\x18\x01 \x03(\v2\x1d.twg.v1.CompleteWindowRequestR\vcompletions\"f\n" +
+	"\vcompletions\x18\x01 \x03(\v2\x1d.twg.v1.CompleteWindowRequestR\vcompletions\"|\n" +
 	"\x0eStreamsRequest\x12\x18\n" +
 	"\alacking\x18\x01 \x01(\tR\alacking\x12\x14\n" +
 	"\x05limit\x18\x02 \x01(\rR\x05limit\x12$\n" +
-	"\x05after\x18\x03 \x01(\v2\x0e.twg.v1.StreamR\x05after\"O\n" +
+	"\x05after\x18\x03 \x01(\v2\x0e.twg.v1.StreamR\x05after\x12\x14\n" +
+	"\x05gated\x18\x04 \x01(\bR\x05gated\"O\n" +
 	"\x0fStreamsResponse\x12(\n" +
 	"\astreams\x18\x01 \x03(\v2\x0e.twg.v1.StreamR\astreams\x12\x12\n" +
 	"\x04more\x18\x02 \x01(\bR\x04more\"V\n" +

@@ -57,7 +57,7 @@ func TestConversionsLoseNothing(t *testing.T) {
 	for _, s := range []sdk.Severity{sdk.SeverityError, sdk.SeverityWarning} {
 		trip(t, sdk.Diagnostic{Severity: s, Path: []string{"a", "0"}, Summary: "s", Detail: "d"}, toDiagnostic, sure(fromDiagnostic))
 	}
-	trip(t, sdk.Assignment{Stream: orders, Committed: sdk.NoPosition, CommittedIncarnation: "\xff", Initial: sdk.StartTimestamp, TimestampMS: -5, Marked: true}, toAssignment, fromAssignment)
+	trip(t, sdk.Assignment{Stream: orders, Committed: sdk.NoPosition, CommittedIncarnation: "\xff", Initial: sdk.StartTimestamp, TimestampMS: -5, Marked: true, Cohort: "orders"}, toAssignment, fromAssignment)
 	trip(t, sdk.Query{Stream: orders, At: sdk.StartLatest, TimestampMS: 3}, toQuery, fromQuery)
 	trip(t, sdk.Resolved{Stream: orders, Position: 5}, toResolved, fromResolved)
 	trip(t, sdk.Start{Stream: orders, Run: 4, Epoch: epoch, Position: 9, Cursor: []byte("c")}, toStart, fromStart)

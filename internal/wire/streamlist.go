@@ -12,8 +12,9 @@ func (s recoveryClient) Streams(ctx context.Context) ([]sdk.Stream, error) {
 	return streams, err
 }
 
-// ListStreams gets all streams from a plugin that does not know the query.
-func (s recoveryClient) ListStreams(ctx context.Context, q sdk.StreamQuery) ([]sdk.Stream, bool, error) {
+// ListStreams gets all streams from a plugin that does not know the query, and a fatal
+// error from one that cannot list them.
+func (s storeClient) ListStreams(ctx context.Context, q sdk.StreamQuery) ([]sdk.Stream, bool, error) {
 	r, err := s.pb.Streams(ctx, toStreamQuery(q))
 	if err != nil {
 		return nil, false, fromStatus("list streams", err)
@@ -34,7 +35,7 @@ func (s storeServer) Streams(ctx context.Context, r *twgpb.StreamsRequest) (*twg
 }
 
 func toStreamQuery(q sdk.StreamQuery) *twgpb.StreamsRequest {
-	r := &twgpb.StreamsRequest{Lacking: q.Lacking, Limit: uint32(q.Limit)}
+	r := &twgpb.StreamsRequest{Lacking: q.Lacking, Limit: uint32(q.Limit), Gated: q.Gated}
 	if q.After != nil {
 		r.After = toStream(*q.After)
 	}
@@ -42,7 +43,7 @@ func toStreamQuery(q sdk.StreamQuery) *twgpb.StreamsRequest {
 }
 
 func fromStreamQuery(r *twgpb.StreamsRequest) (sdk.StreamQuery, error) {
-	q := sdk.StreamQuery{Lacking: r.Lacking, Limit: int(r.Limit)}
+	q := sdk.StreamQuery{Gated: r.Gated, Lacking: r.Lacking, Limit: int(r.Limit)}
 	if r.After == nil {
 		return q, nil
 	}

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -78,6 +79,9 @@ func (r *reader) assignment(p partition, id sdk.Stream, held committedOffsets, p
 	}
 	if int(p.num) < parts {
 		a.Initial, a.TimestampMS, _ = r.set.initial()
+	}
+	if a.Initial != sdk.StartEarliest {
+		a.Cohort = cmp.Or(r.set.TopicPattern, id.Topic)
 	}
 	return a
 }

@@ -70,9 +70,13 @@ func (s *Sink) checkEpochs(ctx context.Context, records []sdk.CoverageRecord) er
 	return err
 }
 
+func (s *Sink) gatedStreams(ctx context.Context) ([]sdk.Stream, error) {
+	return withLog(ctx, s, reading, func(l *dirlog.Log) ([]sdk.Stream, error) { return l.Streams(ctx) })
+}
+
 // Streams implements sdk.RecoveryStore.
 func (s *Sink) Streams(ctx context.Context) ([]sdk.Stream, error) {
-	out, err := withLog(ctx, s, reading, func(l *dirlog.Log) ([]sdk.Stream, error) { return l.Streams(ctx) })
+	out, err := s.gatedStreams(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -92,6 +96,10 @@ func (s *Sink) Streams(ctx context.Context) ([]sdk.Stream, error) {
 // ListStreams implements sdk.StreamLister. It ignores q.Limit: the streams are in memory
 // and in no order, so each page would cost as much as all.
 func (s *Sink) ListStreams(ctx context.Context, q sdk.StreamQuery) (out []sdk.Stream, more bool, err error) {
+	if q.Gated {
+		out, err = s.gatedStreams(ctx)
+		return out, false, err
+	}
 	if q.Lacking == "" {
 		out, err = s.Streams(ctx)
 		return out, false, err

@@ -22,7 +22,11 @@ func (s *Sink) Streams(ctx context.Context) ([]sdk.Stream, error) {
 
 // ListStreams implements sdk.StreamLister.
 func (s *Sink) ListStreams(ctx context.Context, q sdk.StreamQuery) (out []sdk.Stream, more bool, err error) {
-	err = s.call(ctx, &s.lanes, func(o *opened) (err error) {
+	via := &s.lanes
+	if q.Gated {
+		via = &s.raw
+	}
+	err = s.call(ctx, via, func(o *opened) (err error) {
 		out, err = o.store.Streams(ctx, o.conn, q)
 		return err
 	})

@@ -1,0 +1,45 @@
+package offsetstore
+
+import (
+	"github.com/twg-io/twg/sdk"
+	"github.com/twg-io/twg/sdk/coverage"
+)
+
+// OutlivesCommit reports whether the store has read a stream of which the source's server
+// has no commit by twg. A reset alone does not count, since it may precede the first run.
+func OutlivesCommit(a sdk.Assignment, name sdk.Stream, cov *coverage.Set) bool {
+	return !a.Marked && a.CommittedIncarnation == "" && isKnown(cov) && (cuts(name) == 0 || len(cov.Held()) > 0)
+}
+
+// SkipsBacklog reports whether a stream of a cohort is about to begin above its earliest record.
+func SkipsBacklog(a sdk.Assignment, cov *coverage.Set) bool {
+	return a.Cohort != "" && a.Initial != sdk.StartEarliest && a.Committed < 0 && cov != nil && !isKnown(cov)
+}
+
+// Incarnations are those that a store knows of each topic.
+type Incarnations map[topic]map[string]bool
+
+type topic struct{ cluster, name string }
+
+// IncarnationsOf collects those of the streams.
+func IncarnationsOf(streams []sdk.Stream) Incarnations {
+	known := Incarnations{}
+	for _, s := range streams {
+		t := topic{s.Cluster, s.Topic}
+		if known[t] == nil {
+			known[t] = map[string]bool{}
+		}
+		known[t][Uncut(s.Incarnation)] = true
+	}
+	return known
+}
+
+// Recreated reports whether the topic of s has had another incarnation. An empty one may be any.
+func (known Incarnations) Recreated(s sdk.Stream) bool {
+	for other := range known[topic{s.Cluster, s.Topic}] {
+		if other != "" && s.Incarnation != "" && other != s.Incarnation {
+			return true
+		}
+	}
+	return false
+}

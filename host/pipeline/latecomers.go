@@ -1,0 +1,57 @@
+package pipeline
+
+import (
+	"context"
+	"fmt"
+	"sync"
+
+	"github.com/twg-io/twg/host/offsetstore"
+	"github.com/twg-io/twg/sdk"
+)
+
+// findLatecomers lets streams that came after their cohort's first start begin at their earliest
+// record. A source knows that start only by its commits, which expire, and go with a deleted topic.
+func (s *starter) findLatecomers(ctx context.Context) error {
+	s.noteResumedCohorts()
+	stored := sync.OnceValues(func() (offsetstore.Incarnations, error) { return s.storedIncarnations(ctx) })
+	for i, a := range s.assigned {
+		if s.passesCut(i) || !offsetstore.SkipsBacklog(a, s.covered[i]) {
+			continue
+		}
+		known, err := stored()
+		if err != nil {
+			return fmt.Errorf("look for recreated topics: %w", err)
+		}
+		if s.owner.resumed[a.Cohort] || known.Recreated(a.Stream) {
+			s.assigned[i].Initial = sdk.StartEarliest
+			s.log.Info("the stream is new since the first run, so it begins at its earliest record", "stream", a.Stream.String())
+		}
+	}
+	return nil
+}
+
+// noteResumedCohorts looks only at this host's streams. Another member's may have had their
+// first start a moment ago.
+func (s *starter) noteResumedCohorts() {
+	if s.cfg.storeManaged() {
+		return
+	}
+	for i, a := range s.assigned {
+		if name := s.names[i].Stream; a.Cohort != "" && !s.owner.begun[name] && offsetstore.OutlivesCommit(a, name, s.covered[i]) {
+			s.owner.resumed[a.Cohort] = true
+		}
+	}
+}
+
+// storedIncarnations returns none if the store cannot list its streams.
+func (s *starter) storedIncarnations(ctx context.Context) (offsetstore.Incarnations, error) {
+	var streams []sdk.Stream
+	var err error
+	if lister, ok := s.store.(sdk.StreamLister); ok {
+		streams, _, err = lister.ListStreams(ctx, sdk.StreamQuery{Gated: true})
+	}
+	if err != nil && sdk.KindOf(err) != sdk.KindFatal {
+		return nil, err
+	}
+	return offsetstore.IncarnationsOf(streams), nil
+}
