@@ -15,6 +15,8 @@ const (
 	// witnessBytes and tokenVersion are part of what sinks store.
 	witnessBytes = 1 << 10
 	tokenVersion = 1
+	// A long token has Witness.All as well.
+	shortToken, longToken = 17, 29
 )
 
 // Witness is a hash of the bytes before an offset of a file. A file that is only
@@ -23,19 +25,33 @@ const (
 type Witness struct {
 	End int64
 	sum uint64
+	// All is of all bytes before End, or zero.
+	All Sum
+	// Stored means that it comes from a Token.
+	Stored bool
 }
 
 // Token is the stored form.
 func (w Witness) Token() []byte {
-	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64([]byte{tokenVersion}, uint64(w.End)), w.sum)
+	be := binary.BigEndian
+	token := be.AppendUint64(be.AppendUint64([]byte{tokenVersion}, uint64(w.End)), w.sum)
+	if w.All.Len == 0 {
+		return token
+	}
+	return be.AppendUint32(be.AppendUint64(token, uint64(w.All.Checked)), w.All.crc)
 }
 
 // ParseWitness reads a Token. Anything else is the zero Witness.
 func ParseWitness(token []byte) Witness {
-	if len(token) != 17 || token[0] != tokenVersion || token[1] != 0 {
+	if len(token) != shortToken && len(token) != longToken || token[0] != tokenVersion || token[1] != 0 {
 		return Witness{}
 	}
-	return Witness{End: int64(binary.BigEndian.Uint64(token[1:])), sum: binary.BigEndian.Uint64(token[9:])}
+	be := binary.BigEndian
+	w := Witness{End: int64(be.Uint64(token[1:])), sum: be.Uint64(token[9:]), Stored: true}
+	if rest := token[shortToken:]; len(rest) > 0 {
+		w.All = Sum{Len: w.End, Checked: int64(be.Uint64(rest)), crc: be.Uint32(rest[8:])}
+	}
+	return w
 }
 
 // Witness stands for the content below a position. For a compressed file, whose
@@ -55,7 +71,7 @@ func (r *Reader) witnessAt(end int64) (Witness, error) {
 // Fits reports whether the file still has the bytes that w was taken of.
 func (r *Reader) Fits(w Witness) (bool, error) {
 	now, err := r.witnessAt(w.End)
-	return w.End == 0 || now == w, err
+	return w.End == 0 || now.sum == w.sum, err
 }
 
 // IsCopy reports whether the content, compressed or not, has the bytes that w was

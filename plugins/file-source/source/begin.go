@@ -33,7 +33,9 @@ func (p *pass) begin(ctx context.Context, in *content.Reader, tn *turn, size int
 	if err := in.SeekTo(ctx, from); err != nil {
 		return notReadable(tn.path, tn.from, err)
 	}
-	p.out.skip(int(from - tn.from))
+	if err := p.out.skipTo(ctx, from); err != nil {
+		return notReadable(tn.path, tn.from, err)
+	}
 	p.reset(in, size)
 	if tn.first && unit == 1 && !p.layout.cr && !in.Compressed() && p.set.Format != "csv" && (!p.set.Follow || p.set.LastLine == "hold") {
 		return p.tellEnd(in, tn, size)

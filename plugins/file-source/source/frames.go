@@ -22,6 +22,7 @@ type frames struct {
 	r       *reader
 	tn      *turn
 	in      *content.Reader // what the records come from; nil: nothing is open
+	sum     *content.Sum    // of all that was taken; nil: none is kept
 	stream  int
 	builder frame.Builder
 	span    sdk.Span
@@ -31,7 +32,7 @@ type frames struct {
 
 // begin takes a turn's records from now on.
 func (w *frames) begin(tn *turn) {
-	w.tn, w.in = tn, nil
+	w.tn, w.in, w.sum = tn, nil, nil
 	w.span = sdk.Span{Stream: tn.name, Run: tn.run, From: tn.from, Next: tn.from}
 	w.clear()
 }
@@ -52,12 +53,28 @@ func (w *frames) clear() {
 // next is how far records and what lies between them were taken.
 func (w *frames) next() int64 { return w.span.Next }
 
-// skip takes n bytes that hold no record.
-func (w *frames) skip(n int) { w.span.Next += int64(n) }
+// take takes the file's next bytes.
+func (w *frames) take(b []byte) {
+	w.span.Next += int64(len(b))
+	if w.sum != nil {
+		w.sum.Add(b)
+	}
+}
 
-// add takes a record with n bytes of the file. What leaves no room for it is
+// skipTo takes what lies before the turn's first record.
+func (w *frames) skipTo(ctx context.Context, position int64) error {
+	if w.sum != nil {
+		if err := w.in.Extend(ctx, w.sum, position); err != nil {
+			return err
+		}
+	}
+	w.span.Next = position
+	return nil
+}
+
+// add takes a record with its bytes in the file. What leaves no room for it is
 // sent first.
-func (w *frames) add(ctx context.Context, rec *frame.Record, n int) error {
+func (w *frames) add(ctx context.Context, rec *frame.Record, raw []byte) error {
 	size := len(rec.Key) + len(rec.Value)
 	for _, h := range rec.Headers {
 		size += len(h.Name) + len(h.Value)
@@ -74,7 +91,7 @@ func (w *frames) add(ctx context.Context, rec *frame.Record, n int) error {
 	rec.Position = w.span.Next
 	w.builder.Append(w.stream, rec)
 	w.bytes += size + rowOverhead
-	w.span.Next += int64(n)
+	w.take(raw)
 	w.span.ExpandedBytes += int64(size)
 	return nil
 }
@@ -88,9 +105,12 @@ func (w *frames) flush(ctx context.Context) error {
 }
 
 // vouch sends only a cursor for an idle file that was resumed without one, as by a promoted
-// secondary. Nobody could tell later that it was cut and filled again.
+// secondary. Nobody could tell later that it was cut and filled again. It also stores a check of
+// the whole file, which spares the next start that work.
 func (w *frames) vouch(ctx context.Context) error {
-	if w.tn.witness.End > 0 || w.span.Next == 0 || w.r.limits.OnlyIncarnation != "" {
+	had := w.tn.witness
+	checked := had.Stored && w.sum != nil && *w.sum != had.All
+	if had.End > 0 && !checked || w.span.Next == 0 || w.r.limits.OnlyIncarnation != "" {
 		return nil
 	}
 	return w.send(ctx)
@@ -131,6 +151,9 @@ func (w *frames) witness() (content.Witness, error) {
 	}
 	if w.in.Rewritten() {
 		return witness, errReplaced
+	}
+	if w.sum != nil && w.sum.Len == witness.End {
+		witness.All = *w.sum
 	}
 	return witness, nil
 }

@@ -64,6 +64,7 @@ type host struct {
 }
 
 type hostRun struct {
+	sent             bool
 	assigned, stream sdk.Stream
 	next             int64
 }
@@ -230,11 +231,11 @@ func (h *host) Batch(_ context.Context, b *sdk.Batch) error {
 	}
 	s := b.Spans[0]
 	r := h.runs[s.Run]
-	if r == nil || r.stream != s.Stream || r.next != s.From || s.Next <= s.From {
+	if r == nil || r.stream != s.Stream || r.next != s.From || s.Next < s.From || s.Next == s.From && r.sent {
 		h.t.Errorf("span [%d,%d) of %s, run %d, does not fit %+v", s.From, s.Next, s.Stream, s.Run, r)
 		return nil
 	}
-	r.next = s.Next
+	r.next, r.sent = s.Next, true
 	h.keep(h.store[s.Stream], s, b.Frame)
 	for _, c := range b.Cursors {
 		h.store[c.Stream].cursor = c.Token

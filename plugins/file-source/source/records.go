@@ -26,7 +26,6 @@ func (p *pass) records(ctx context.Context) (more bool, err error) {
 		if p.givesWay() {
 			return true, nil
 		}
-		p.take(r.Len)
 		if err := p.record(ctx, r); err != nil {
 			return false, err
 		}
@@ -44,15 +43,17 @@ func (p *pass) givesWay() bool {
 }
 
 func (p *pass) record(ctx context.Context, r split.Record) error {
+	raw := p.bytes()[:r.Len]
+	p.take(r.Len)
 	if r.Skip {
-		p.out.skip(r.Len)
+		p.out.take(raw)
 		return nil
 	}
 	rec, err := p.layout.record(r)
 	if err != nil {
 		return p.damage(err)
 	}
-	return p.out.add(ctx, &rec, r.Len)
+	return p.out.add(ctx, &rec, raw)
 }
 
 func (p *pass) damage(err error) error {
@@ -83,7 +84,6 @@ func (p *pass) rest(ctx context.Context) error {
 	if !ok {
 		return p.damage(errors.New("a quote in this record is not closed"))
 	}
-	p.take(r.Len)
 	return p.record(ctx, r)
 }
 

@@ -114,7 +114,7 @@ func (p *pass) read(ctx context.Context, tn *turn) (more bool, err error) {
 }
 
 func (p *pass) recordsOf(ctx context.Context, in *content.Reader, tn *turn) (more bool, err error) {
-	size, err := p.recognize(in, tn)
+	size, err := p.recognize(ctx, in, tn)
 	if err != nil {
 		return false, err
 	}
@@ -147,7 +147,7 @@ func (p *pass) content(tn *turn) (*content.Reader, error) {
 }
 
 // recognize makes sure that it is the turn's file, and returns its size.
-func (p *pass) recognize(in *content.Reader, tn *turn) (int64, error) {
+func (p *pass) recognize(ctx context.Context, in *content.Reader, tn *turn) (int64, error) {
 	info, err := in.File().Stat()
 	if err != nil {
 		return 0, notReadable(tn.path, tn.from, err)
@@ -164,6 +164,9 @@ func (p *pass) recognize(in *content.Reader, tn *turn) (int64, error) {
 		return 0, errReplaced
 	}
 	if err := uncut(in, tn); err != nil {
+		return 0, err
+	}
+	if err := p.unedited(ctx, in, tn, seenAs(info)); err != nil {
 		return 0, err
 	}
 	p.table.recognized(tn.file, seenAs(info))

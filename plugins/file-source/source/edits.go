@@ -1,0 +1,44 @@
+package source
+
+import (
+	"context"
+	"time"
+
+	"github.com/twg-io/twg/plugins/file-source/content"
+)
+
+// An export that is overwritten in place often keeps its first lines and its last KiB.
+// Only a checksum of all that was delivered tells it from a log that has grown.
+
+// recheckRate is how many bytes of a growing file are read again for each second.
+const recheckRate = 1 << 20
+
+func (s *Settings) comparesAll() bool {
+	return s.Compare == "all" || s.Compare == "auto" && (s.Format == "csv" || s.Format == "ndjson" && !s.Follow)
+}
+
+// unedited makes sure of that checksum, and has the turn continue it.
+func (p *pass) unedited(ctx context.Context, in *content.Reader, tn *turn, now seen) error {
+	if !p.set.comparesAll() || in.Compressed() {
+		return nil
+	}
+	sum := tn.witness.All
+	if sum.Len == 0 || checkIsDue(sum, now, tn.witness.Stored) {
+		sum = content.Sum{Checked: now.mtime.UnixNano()}
+	}
+	if err := in.Extend(ctx, &sum, tn.witness.All.Len); err != nil {
+		return notReadable(tn.path, tn.from, err)
+	}
+	if !sum.Same(tn.witness.All) {
+		return errCut
+	}
+	p.out.sum = &sum
+	return nil
+}
+
+// checkIsDue spaces out the checks of a large file that keeps growing, whose cost would
+// otherwise be quadratic.
+func checkIsDue(sum content.Sum, now seen, resumed bool) bool {
+	age := sum.Age(now.mtime)
+	return age < 0 || age > 0 && (resumed || now.size <= sum.Len || int64(age/time.Second) >= sum.Len/recheckRate)
+}
