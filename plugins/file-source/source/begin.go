@@ -13,6 +13,9 @@ import (
 // begin goes to the turn's first record, past all that is none.
 func (p *pass) begin(ctx context.Context, in *content.Reader, tn *turn, size int64) error {
 	first, err := p.textStart(ctx, in, tn)
+	if err == nil && p.set.Timestamp == "modified" {
+		p.out.stamp, err = modifiedMS(in)
+	}
 	if err != nil {
 		return notReadable(tn.path, tn.from, err)
 	}
@@ -41,6 +44,14 @@ func (p *pass) begin(ctx context.Context, in *content.Reader, tn *turn, size int
 		return p.tellEnd(in, tn, size)
 	}
 	return nil
+}
+
+func modifiedMS(in *content.Reader) (int64, error) {
+	info, err := in.File().Stat()
+	if err != nil {
+		return 0, err
+	}
+	return info.ModTime().UnixMilli(), nil
 }
 
 // textStart finds out how a content is written, and returns where its text

@@ -23,6 +23,7 @@ type frames struct {
 	tn      *turn
 	in      *content.Reader // what the records come from; nil: nothing is open
 	sum     *content.Sum    // of all that was taken; nil: none is kept
+	stamp   int64           // of the records, in milliseconds; 0: none
 	stream  int
 	builder frame.Builder
 	span    sdk.Span
@@ -89,6 +90,9 @@ func (w *frames) add(ctx context.Context, rec *frame.Record, raw []byte) error {
 		}
 	}
 	rec.Position = w.span.Next
+	if w.stamp > 0 {
+		rec.TimestampMS, rec.TimestampKind = w.stamp, frame.TimestampCreate
+	}
 	w.builder.Append(w.stream, rec)
 	w.bytes += size + rowOverhead
 	w.take(raw)

@@ -28,6 +28,7 @@ type Settings struct {
 
 	Follow       bool          `twg:"follow" default:"true" doc:"keep reading new lines and files; false: read the existing content once"`
 	PollInterval time.Duration `twg:"poll_interval" default:"1s" validate:"min=10ms,max=1h" doc:"how often to scan for new data; stretched up to 20 times if a scan takes over a tenth of the interval"`
+	Timestamp    string        `twg:"timestamp" default:"none" validate:"oneof=none|modified" doc:"none: records have no timestamp; modified: the time at which their file was last written to, as found when they are read"`
 	Compare      string        `twg:"compare" default:"auto" validate:"oneof=auto|ends|all" doc:"how to tell that a file was overwritten. ends: by its first line and the last KiB read; all: by a checksum of all that was read; auto: all for csv, and for ndjson that is not followed"`
 	LastLine     string        `twg:"last_line" default:"hold" validate:"oneof=hold|deliver" doc:"a last line without a newline, while following. hold: it waits for its newline; deliver: it is a record once the file has not changed for quiet_after"`
 	QuietAfter   time.Duration `twg:"quiet_after" default:"1m" validate:"min=10ms" doc:"how long a file must be unchanged before it counts as finished"`
