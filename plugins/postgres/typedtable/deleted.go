@@ -20,8 +20,10 @@ const (
 	keyInStream   = `key_id, cluster, topic, incarnation, partition`
 )
 
-func (r row) keyText() string {
-	return list(r.target.contract.PrimaryKey, func(name string) string {
+func (r row) keyText() string { return r.textOf(r.target.contract.PrimaryKey) }
+
+func (r row) textOf(columns []string) string {
+	return list(columns, func(name string) string {
 		c := r.target.index(name)
 		return strconv.QuoteToASCII(string(copyvalue.Key(r.target.contract.Columns[c].Type, r.values.Columns[c], r.i)))
 	})

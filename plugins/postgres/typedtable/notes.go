@@ -54,8 +54,8 @@ type noteArrays struct {
 	put                              []bool
 }
 
-func (a *noteArrays) add(n note) {
-	a.id, a.key = append(a.id, keyID(n.key)), append(a.key, printable(n.key))
+func (a *noteArrays) add(label string, n note) {
+	a.id, a.key = append(a.id, keyID(n.key)), append(a.key, label+" "+printable(n.key))
 	a.cluster, a.topic = append(a.cluster, n.stream.Cluster), append(a.topic, n.stream.Topic)
 	a.incarnation, a.partition = append(a.incarnation, n.stream.Incarnation), append(a.partition, n.stream.Partition)
 	a.position, a.timestamp = append(a.position, n.position), append(a.timestamp, n.timestamp)
@@ -66,18 +66,18 @@ func (a *noteArrays) add(n note) {
 // latest, because a stream with falling event times leaves one for each record.
 const insertNotesSQL = `with n (` + noteColumns + `) as (select * from
 		unnest($1::uuid[], $2::text[], $3::text[], $4::text[], $5::integer[], $6::bigint[], $7::text[], $8::bigint[], $9::bigint[], $10::boolean[])),
-	implied as (delete from %[1]s where ctid = any(array(select d.ctid from n, lateral (select ctid, timestamp_ms, event_time, is_put from %[1]s
+	implied as (delete from %[1]s where ctid = any(array(select d.ctid from n, lateral (select ctid, key, timestamp_ms, event_time, is_put from %[1]s
 			where (` + keyInStream + `) = (n.key_id, n.cluster, n.topic, n.incarnation, n.partition) and position < n.position order by position desc limit 8) d
-		where n.timestamp_ms >= d.timestamp_ms and (n.is_put or not d.is_put) and (n.event_time is null or n.event_time >= d.event_time))))
+		where n.key = d.key and n.timestamp_ms >= d.timestamp_ms and (n.is_put or not d.is_put) and (n.event_time is null or n.event_time >= d.event_time))))
 	insert into %[1]s (` + noteColumns + `) select * from n on conflict (` + deletedKey + `) do nothing`
 
 const noteColumns = deletedKey + ", key, timestamp_ms, event_time, is_put"
 
 // insertNotes has its statement planned anew each time: the table is often empty at first.
 func (w *Writer) insertNotes(ctx context.Context, t *target, rows []row) error {
-	var a noteArrays
+	a, label := noteArrays{}, t.basis().label()
 	for _, n := range notesOf(rows) {
-		a.add(n)
+		a.add(label, n)
 	}
 	_, err := w.conn.Exec(ctx, fmt.Sprintf(insertNotesSQL, t.deleted), pgx.QueryExecModeDescribeExec,
 		a.id, a.cluster, a.topic, a.incarnation, a.partition, a.position, a.key, a.timestamp, a.time, a.put)
@@ -85,8 +85,9 @@ func (w *Writer) insertNotes(ctx context.Context, t *target, rows []row) error {
 }
 
 // readNotes takes a note from before is_put for a put wherever puts were noted.
-func (w *Writer) readNotes(ctx context.Context, t *target, keys [][16]byte, visit func(key [16]byte, n note)) error {
-	rows, err := w.conn.Query(ctx, "select "+deletedKey+", timestamp_ms, event_time is not null, coalesce(event_time, 0), coalesce(is_put, $2) from "+t.deleted+" where key_id = any($1)", keys, !t.tracked)
+func (w *Writer) readNotes(ctx context.Context, t *target, label string, keys [][16]byte, visit func(key [16]byte, n note)) error {
+	rows, err := w.conn.Query(ctx, "select "+deletedKey+", timestamp_ms, event_time is not null, coalesce(event_time, 0), coalesce(is_put, $2) from "+t.deleted+
+		" where key_id = any($1) and "+labelSQL+" = $3", keys, !t.tracked, label)
 	if err != nil {
 		return err
 	}

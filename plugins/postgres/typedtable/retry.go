@@ -66,29 +66,44 @@ func retried(pieces []*Piece) map[[16]byte]record {
 }
 
 func (w *Writer) dropOvertaken(ctx context.Context, k *work, t *target) error {
-	overtaken, err := w.overtaken(ctx, t, filter(k.rows, func(r row) bool { return r.target == t && r.piece.retries() }))
-	k.rows = slices.DeleteFunc(k.rows, func(r row) bool { return overtaken[r] })
+	labels, err := w.labelsOf(ctx, t)
+	for i := 0; err == nil && i < len(labels); i++ {
+		var overtaken map[row]bool
+		overtaken, err = w.overtaken(ctx, t, labels[i], filter(k.rows, func(r row) bool { return r.target == t && r.piece.retries() }))
+		k.rows = slices.DeleteFunc(k.rows, func(r row) bool { return overtaken[r] })
+	}
 	return err
 }
 
-// overtaken finds the rows that a note overtakes.
-func (w *Writer) overtaken(ctx context.Context, t *target, rows []row) (map[row]bool, error) {
-	byKey, out := map[[16]byte][]row{}, map[row]bool{}
-	for _, r := range rows {
-		id := keyID(r.keyText())
+// overtaken finds the rows that a note with the label overtakes.
+func (w *Writer) overtaken(ctx context.Context, t *target, label string, rows []row) (map[row]bool, error) {
+	by, byKey, out := t.basisOf(label), map[[16]byte][]row{}, map[row]bool{}
+	for _, r := range filter(rows, func(r row) bool { return r.has(by.key) }) {
+		id := keyID(r.textOf(by.key))
 		byKey[id] = append(byKey[id], r)
 	}
-	return out, w.readNotes(ctx, t, slices.Collect(maps.Keys(byKey)), func(id [16]byte, n note) {
+	return out, w.readNotes(ctx, t, label, slices.Collect(maps.Keys(byKey)), func(id [16]byte, n note) {
 		for _, r := range byKey[id] {
-			out[r] = out[r] || r.overtakenBy(n)
+			out[r] = out[r] || r.overtakenBy(n, by)
 		}
 	})
 }
 
 // overtakenBy reports that, had r come in its turn, the noted change would have undone it.
 // A delete never stands in for a tombstone: it may have lost to a row that the tombstone removes.
-func (r row) overtakenBy(n note) bool {
+func (r row) overtakenBy(n note, by basis) bool {
 	v := r.version()
 	v.nanos = 0 // notes have none
-	return (n.put || !r.deletes() || v.timed) && !v.follows(n.version) && v.compareTime(n.version) <= 0
+	if by.time != "" {
+		v.time, _, v.timed = r.timeIn(r.target.index(by.time))
+	}
+	return (n.put || !r.deletes() || v.timed) && v.yieldsTo(n.version)
+}
+
+// yieldsTo lets event times tell the turns if nothing else does, as between files.
+func (v version) yieldsTo(noted version) bool {
+	if v.stream != noted.stream && v.follows(noted) && noted.follows(v) {
+		return v.compareTime(noted) < 0
+	}
+	return !v.follows(noted) && v.compareTime(noted) <= 0
 }

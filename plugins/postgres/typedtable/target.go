@@ -88,6 +88,9 @@ func (t *target) bindColumn(i int, col sdk.Column) (problems []string) {
 	if have.typ.Narrower(col.Type) {
 		slog.Warn(t.advise(have, fmt.Sprintf("is %s, so some values of %s will be refused", have.declared, col.Type), "type "+have.typ.Widened(col.Type)))
 	}
+	if warning := t.mismatch(col, have, decides); warning != "" {
+		slog.Warn(warning)
+	}
 	t.add(t.withNanos(col, f), t.isKey(col), decides)
 	return nil
 }
@@ -149,18 +152,3 @@ func (t *target) unwritten() []column {
 }
 
 func (t *target) written() []field { return slices.Concat(t.fields, t.origins) }
-
-func (t *target) wrongType(c *column, values, want string) string {
-	converted := quote(c.name) + "::text::" + want
-	switch want {
-	case "bytea": // a cast would take backslashes for escapes
-		converted = "convert_to(" + quote(c.name) + "::text, 'UTF8')"
-	case "jsonb":
-		converted = "to_jsonb(" + quote(c.name) + ")"
-	}
-	return t.advise(c, fmt.Sprintf("is %s, which is no type for %s", c.declared, values), "type "+want+" using "+converted)
-}
-
-func (t *target) advise(c *column, problem, change string) string {
-	return fmt.Sprintf("Column %s %s. Change the contract, or run: alter table %s alter column %[1]s %[4]s;", quote(c.name), problem, t.name, change)
-}

@@ -27,13 +27,13 @@ func (r row) version() version {
 	rec := r.record()
 	v := version{stream: rec.Stream, position: rec.position(), timestamp: rec.timestamp()}
 	if len(r.target.eventTime) > 0 {
-		v.time, v.nanos, v.timed = r.eventTime()
+		v.time, v.nanos, v.timed = r.timeIn(r.target.eventTime[0].source)
 	}
 	return v
 }
 
-func (r row) eventTime() (time, nanos int64, ok bool) {
-	values := r.values.Columns[r.target.eventTime[0].source]
+func (r row) timeIn(column int) (time, nanos int64, ok bool) {
+	values := r.values.Columns[column]
 	switch a := values.(type) {
 	case *array.Timestamp:
 		time, nanos = copyvalue.SplitTime(a, r.i)

@@ -22,6 +22,7 @@ type Writer struct {
 	routes  map[route]*target
 	targets map[string]*target
 	walked  map[string]time.Time // when each table's partitions were checked
+	labels  map[string][]string  // of the notes, by table
 
 	// pending are statements that travel with the next ones, to save a round trip.
 	pending string
@@ -34,7 +35,7 @@ type Writer struct {
 // have been resolved.
 func NewWriter(cfg Config, conn *pgx.Conn, store *pgstore.Store) *Writer {
 	cfg.examined = cmp.Or(cfg.examined, &examined{})
-	return &Writer{cfg: cfg, conn: conn, store: store, routes: map[route]*target{}, targets: map[string]*target{}, walked: map[string]time.Time{}}
+	return &Writer{cfg: cfg, conn: conn, store: store, routes: map[route]*target{}, targets: map[string]*target{}, labels: map[string][]string{}, walked: map[string]time.Time{}}
 }
 
 // Forget has every table examined again before it is written.
