@@ -103,6 +103,9 @@ type rawStatus struct {
 	Held      int64 `json:"held"`
 	Holes     int   `json:"holes"`
 	Missing   int64 `json:"missing"`
+	// Gone and PassedOver will never be read.
+	Gone       int64 `json:"gone,omitempty"`
+	PassedOver int64 `json:"passed_over,omitempty"`
 }
 
 type laneStatus struct {
@@ -182,8 +185,9 @@ func (p *pipelineStatus) fill(s *standing, skips func(sink string) bool) {
 	for i, stream := range s.streams {
 		raw := s.raw[i]
 		holes := raw.Holes(coverage.Interval{Next: offsetstore.End(raw)})
+		gone, skipped := offsetstore.GivenUp(stream, raw, s.floors[i])
 		x := streamStatus{streamName: nameOf(stream), Lanes: []laneStatus{},
-			Raw: rawStatus{raw.FirstHole(), s.floors[i], positions(raw.Held()), len(holes), positions(holes)}}
+			Raw: rawStatus{raw.FirstHole(), s.floors[i], positions(raw.Held()), len(holes), positions(holes), gone, skipped}}
 		for _, l := range s.lanes {
 			x.Lanes = append(x.Lanes, l.streams[i].status(l.name))
 		}

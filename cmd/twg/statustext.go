@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 	"text/tabwriter"
@@ -45,9 +46,10 @@ func (p pipelineStatus) write(b *strings.Builder) {
 		b.WriteByte('\n')
 		p.writeWindows(b, names)
 	}
+	givenUp := p.writeGivenUp(b, names)
 	if len(p.Streams[0].Lanes) > 0 {
 		b.WriteByte('\n')
-		p.Backlog.write(b, p.setAside(), p.rawLacks())
+		p.Backlog.write(b, p.setAside(), p.rawLacks(), givenUp)
 	}
 }
 
@@ -79,6 +81,21 @@ func (p pipelineStatus) writeStreams(b *strings.Builder, names namer) {
 		}
 	}
 	t.w.Flush()
+}
+
+// writeGivenUp reports whether there was anything to write.
+func (p pipelineStatus) writeGivenUp(b *strings.Builder, names namer) bool {
+	streams := slices.DeleteFunc(slices.Clone(p.Streams), func(s streamStatus) bool { return s.Raw.Gone+s.Raw.PassedOver == 0 })
+	if len(streams) == 0 {
+		return false
+	}
+	b.WriteString("\nNot in raw: positions that were gone at the source, or were passed over by twg skip or by\nanother program's offset.\n\n")
+	t := table(b, "stream", "gone", "passed over")
+	for _, s := range streams {
+		t.row(names.text(s.streamName), grouped(s.Raw.Gone), grouped(s.Raw.PassedOver))
+	}
+	t.w.Flush()
+	return true
 }
 
 func (p pipelineStatus) writeWindows(b *strings.Builder, names namer) {
@@ -124,7 +141,7 @@ func (g backlog) writeSinks(b *strings.Builder) {
 	b.WriteByte('\n')
 }
 
-func (g backlog) write(b *strings.Builder, aside, rawLacks int64) {
+func (g backlog) write(b *strings.Builder, aside, rawLacks int64, givenUp bool) {
 	if g.Windows > 0 || g.Lag > 0 || g.Lost > 0 {
 		g.writeSinks(b)
 	}
@@ -141,7 +158,7 @@ func (g backlog) write(b *strings.Builder, aside, rawLacks int64) {
 		fmt.Fprintf(b, "Holes in raw: %s, to be read from the source by the host that has their streams.\n", groupedCount(rawLacks, "position"))
 	}
 	if g.Windows == 0 && g.Lag == 0 {
-		if g.Lost+g.Skipped+aside+rawLacks > 0 {
+		if g.Lost+g.Skipped+aside+rawLacks > 0 || givenUp {
 			b.WriteString("Nothing else is missing.\n")
 			return
 		}

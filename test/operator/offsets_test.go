@@ -41,6 +41,18 @@ func TestAnOffsetSetByHandIsReported(t *testing.T) {
 	}
 }
 
+func TestStatusShowsWhatRawWillNeverGet(t *testing.T) {
+	w := newWorld(t, from(topic, table, lake))
+	w.edit("{", "{\non_gap = \"continue\"")
+	w.source.add("a")
+	w.sh(catchUp+" && twg status p.hcl", 0, "Nothing is missing")
+	w.source.add("b", "c", "d", "e")
+	w.setOffset(2)
+	w.expire(4)
+	w.sh(catchUp+" && twg status p.hcl | tr -s ' '", 0, "orders/0 2 1\n", "Nothing else is missing")
+	w.want("a e")
+}
+
 func TestAStrangerInTheGroupCostsNoRecord(t *testing.T) {
 	w := newWorld(t, from(topic, table))
 	w.sh(catchUp, 0)

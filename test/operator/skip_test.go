@@ -35,6 +35,7 @@ func TestSkipRefusedRecordsAndSendThemAgain(t *testing.T) {
 			w.source.add("e")
 			w.sh(catchUp, 0)
 			w.want("a c e")
+			w.sh("twg status --json p.hcl", 0, "passed_over")
 
 			w.sh(first+" --yes", 1, "still refuses", "picky")
 			w.sh(correct("bad1", "b")+" && "+first+" --yes", 0, "is durable")
@@ -43,6 +44,7 @@ func TestSkipRefusedRecordsAndSendThemAgain(t *testing.T) {
 			w.sh(second+" --yes", 0, "nothing was sent")
 			w.sh(catchUp, 0)
 			w.want("a b bad2 c e")
+			w.sh("twg status --json p.hcl > status && ! grep passed_over status", 0)
 		})
 	}
 }
