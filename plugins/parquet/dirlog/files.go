@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"log/slog"
+	"slices"
 
 	"github.com/twg-io/twg/plugins/parquet/disk"
 	"github.com/twg-io/twg/plugins/parquet/footer"
@@ -112,12 +113,7 @@ func (l *Log) TryLock() (io.Closer, error) {
 
 // removeBelow removes the files of all commits below n.
 func (l *Log) removeBelow(ctx context.Context, n uint64) error {
-	var merged []parts.Part
-	for _, e := range l.files.Entries() {
-		if e.Part.Merged && e.Part.Last < n {
-			merged = append(merged, e.Part)
-		}
-	}
+	merged := slices.DeleteFunc(l.files.Parts(), func(p parts.Part) bool { return !p.Merged || p.Last >= n })
 	if len(merged) > 0 {
 		if err := l.Folder().Remove(merged); err != nil {
 			return err

@@ -12,22 +12,46 @@ import (
 	"github.com/twg-io/twg/sdk/coverage"
 )
 
-// Entries are the parts, ascending. They must not be changed.
-func (x *Index) Entries() []*Entry {
+// Parts are the parts, ascending.
+func (x *Index) Parts() (out []Part) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return x.entries
+	for _, e := range x.entries {
+		out = append(out, e.part)
+	}
+	return out
+}
+
+// Entries unpacks the whole index, ascending, which takes many times its memory.
+func (x *Index) Entries() (out []*Entry) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	for _, e := range x.entries {
+		out = append(out, &Entry{Part: e.part, Rows: e.rows})
+	}
+	for _, s := range sortedStreams(x.contents) {
+		for e := range x.contents[s].all() {
+			in := out[x.placeOf(e.commit)]
+			in.Spans = append(in.Spans, footer.Span{Stream: s, Interval: e.Interval})
+		}
+	}
+	return out
+}
+
+func (x *Index) placeOf(commit uint64) int {
+	i, _ := slices.BinarySearchFunc(x.entries, commit, func(e *entry, n uint64) int { return cmp.Compare(e.part.Last, n) })
+	return i
 }
 
 // Gaps names the first few stretches of numbers that no part has.
 func (x *Index) Gaps() string {
 	var gaps []string
 	next := uint64(1)
-	for _, e := range x.Entries() {
-		if last := e.Part.First - 1; last >= next && len(gaps) < 5 {
+	for _, p := range x.Parts() {
+		if last := p.First - 1; last >= next && len(gaps) < 5 {
 			gaps = append(gaps, x.Folder.Name(Part{next, last, last > next}))
 		}
-		next = e.Part.Last + 1
+		next = p.Last + 1
 	}
 	return strings.Join(gaps, " ")
 }
@@ -36,7 +60,7 @@ func (x *Index) Gaps() string {
 func (x *Index) Streams() []sdk.Stream {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return sortedStreams(x.pieces)
+	return sortedStreams(x.contents)
 }
 
 // Within returns the pieces of a stream in the intervals, ascending. Where two parts
@@ -46,12 +70,13 @@ func (x *Index) Within(s sdk.Stream, intervals ...coverage.Interval) (out []Piec
 	defer x.mu.Unlock()
 	for _, in := range intervals {
 		var taken coverage.Set
-		for _, p := range slices.Backward(x.pieces[s]) {
-			cut := coverage.Interval{From: max(p.From, in.From), Next: min(p.Next, in.Next)}
-			for _, i := range taken.Missing(cut) {
-				out = append(out, Piece{p.Part, i})
+		found := x.contents[s].within(in)
+		slices.SortStableFunc(found, func(a, b extent) int { return cmp.Compare(a.commit, b.commit) })
+		for _, e := range slices.Backward(found) {
+			for _, i := range taken.Missing(e.Interval) {
+				out = append(out, Piece{x.entries[x.placeOf(e.commit)].part, i})
 			}
-			taken.AddHeld(cut)
+			taken.AddHeld(e.Interval)
 		}
 	}
 	slices.SortFunc(out, func(a, b Piece) int { return cmp.Compare(a.From, b.From) })

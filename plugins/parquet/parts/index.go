@@ -1,13 +1,13 @@
 package parts
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
 	"sync"
 
 	"github.com/twg-io/twg/plugins/parquet/footer"
-	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
 )
 
@@ -22,7 +22,12 @@ type Entry struct {
 	Part  Part
 	Rows  int64
 	Spans []footer.Span
+}
 
+// entry is what the index keeps of a part, besides its contents.
+type entry struct {
+	part  Part
+	rows  int64
 	id    [16]byte
 	sound bool // its pages were checked
 }
@@ -32,11 +37,11 @@ type Entry struct {
 type Index struct {
 	Folder Folder
 
-	mu      sync.Mutex
-	entries []*Entry // ascending
-	known   map[Part]*Entry
-	pieces  map[sdk.Stream][]Piece
-	current bool // no part was missed since the last listing
+	mu       sync.Mutex
+	entries  []*entry // ascending
+	known    map[Part]*entry
+	contents contents
+	current  bool // no part was missed since the last listing
 }
 
 // listings bounds how often a listing is repeated because a merge outran it.
@@ -61,18 +66,33 @@ func (x *Index) Load(ctx context.Context, ps []Part) error {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.current = false
-	entries := make([]*Entry, len(ps))
+	entries, added := make([]*entry, len(ps)), contents{}
 	for i, p := range ps {
 		var err error
-		if entries[i], err = x.read(ctx, p); err != nil {
+		if entries[i], err = x.read(ctx, p, added); err != nil {
 			return err
 		}
 	}
-	x.entries, x.known, x.pieces, x.current = nil, map[Part]*Entry{}, map[sdk.Stream][]Piece{}, true
+	x.replace(entries)
+	x.contents.take(added, nil)
+	return nil
+}
+
+// replace drops the contents of the entries that it replaces.
+func (x *Index) replace(entries []*entry) {
+	old, dropped := x.entries, map[uint64]bool{}
+	x.entries, x.known, x.current = nil, map[Part]*entry{}, true
 	for _, e := range entries {
 		x.add(e)
 	}
-	return nil
+	for _, e := range old {
+		if x.known[e.part] != e {
+			dropped[e.part.Last] = true
+		}
+	}
+	if len(dropped) > 0 || x.contents == nil {
+		x.contents = contents{}.take(x.contents, dropped)
+	}
 }
 
 // Extend is Reload for a folder that has a file for every commit. As a rule it needs
@@ -90,8 +110,8 @@ func (x *Index) extend(ctx context.Context, last uint64) error {
 	if !x.current || len(x.entries) == 0 {
 		return ErrGone
 	}
-	for n := x.entries[len(x.entries)-1].Part.Last + 1; n <= last; n++ {
-		e, err := x.read(ctx, Of(n))
+	for n := x.entries[len(x.entries)-1].part.Last + 1; n <= last; n++ {
+		e, err := x.read(ctx, Of(n), x.contents)
 		if err != nil {
 			return err
 		}
@@ -100,23 +120,19 @@ func (x *Index) extend(ctx context.Context, last uint64) error {
 	return nil
 }
 
-func (x *Index) read(ctx context.Context, p Part) (*Entry, error) {
+// read adds the spans of a part that is not known yet to c.
+func (x *Index) read(ctx context.Context, p Part, c contents) (*entry, error) {
 	if e := x.known[p]; e != nil {
 		return e, nil
 	}
 	foot, err := x.Folder.Footer(p)
-	if err != nil {
+	if err = cmp.Or(err, ctx.Err()); err != nil {
 		return nil, err
 	}
-	if foot.Kind == footer.Checkpoint {
-		foot.Spans = nil
+	if foot.Kind != footer.Checkpoint {
+		c.add(p, foot.Spans)
 	}
-	return &Entry{Part: p, Rows: foot.Rows, Spans: foot.Spans, id: foot.CommitID}, ctx.Err()
+	return &entry{part: p, rows: foot.Rows, id: foot.CommitID}, nil
 }
 
-func (x *Index) add(e *Entry) {
-	x.entries, x.known[e.Part] = append(x.entries, e), e
-	for _, s := range e.Spans {
-		x.pieces[s.Stream] = append(x.pieces[s.Stream], Piece{e.Part, s.Interval})
-	}
-}
+func (x *Index) add(e *entry) { x.entries, x.known[e.part] = append(x.entries, e), e }
