@@ -89,7 +89,7 @@ func (p pipelineStatus) writeGivenUp(b *strings.Builder, names namer) bool {
 	if len(streams) == 0 {
 		return false
 	}
-	b.WriteString("\nNot in raw: positions that were gone at the source, or were passed over by twg skip or by\nanother program's offset.\n\n")
+	b.WriteString("\nGiven up: positions that were gone at the source, or were passed over by twg skip or by\nanother program's offset.\n\n")
 	t := table(b, "stream", "gone", "passed over")
 	for _, s := range streams {
 		t.row(names.text(s.streamName), grouped(s.Raw.Gone), grouped(s.Raw.PassedOver))

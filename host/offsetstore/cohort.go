@@ -1,14 +1,17 @@
 package offsetstore
 
 import (
+	"slices"
+
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
 )
 
 // OutlivesCommit reports whether the store has read a stream of which the source's server
 // has no commit by twg. A reset alone does not count, since it may precede the first run.
-func OutlivesCommit(a sdk.Assignment, name sdk.Stream, cov *coverage.Set) bool {
-	return !a.Marked && a.CommittedIncarnation == "" && isKnown(cov) && (cuts(name) == 0 || len(cov.Held()) > 0)
+func OutlivesCommit(a sdk.Assignment, name sdk.Stream, cov *coverage.Set, cursors map[sdk.Stream]sdk.Cursor) bool {
+	ranBefore := slices.ContainsFunc(Predecessors(name), func(s sdk.Stream) bool { return cursors[s].Token != nil })
+	return !a.Marked && a.CommittedIncarnation == "" && isKnown(cov) && (cuts(name) == 0 || ranBefore || len(cov.Held()) > 0)
 }
 
 // SkipsBacklog reports whether a stream of a cohort is about to begin above its earliest record.

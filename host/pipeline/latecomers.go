@@ -24,7 +24,8 @@ func (s *starter) findLatecomers(ctx context.Context) error {
 		}
 		if s.owner.resumed[a.Cohort] || known.Recreated(a.Stream) {
 			s.assigned[i].Initial = sdk.StartEarliest
-			s.log.Info("the stream is new since the first run, so it begins at its earliest record", "stream", a.Stream.String())
+			s.log.Warn("start applies only to the first run, which this stream was no part of; reading from its earliest record. To give that up, use twg reset --start latest",
+				"stream", a.Stream.String())
 		}
 	}
 	return nil
@@ -37,7 +38,7 @@ func (s *starter) noteResumedCohorts() {
 		return
 	}
 	for i, a := range s.assigned {
-		if name := s.names[i].Stream; a.Cohort != "" && !s.owner.begun[name] && offsetstore.OutlivesCommit(a, name, s.covered[i]) {
+		if name := s.names[i].Stream; a.Cohort != "" && !s.owner.begun[name] && offsetstore.OutlivesCommit(a, name, s.covered[i], s.cursors) {
 			s.owner.resumed[a.Cohort] = true
 		}
 	}

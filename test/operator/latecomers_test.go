@@ -83,6 +83,17 @@ func TestATypedGateKnowsARecreatedTopic(t *testing.T) {
 	w.wantAnswer(amountsByID, "2=2")
 }
 
+func TestAResetDoesNotHideTheFirstRun(t *testing.T) {
+	w := newWorld(t, from(topic, table))
+	w.source.add("a")
+	w.sh(catchUp+" && twg reset --stream orders --start latest --yes p.hcl", 0)
+	w.startAtLatest()
+	w.deleteGroup()
+	w.addPartition("new")
+	w.sh(catchUp, 0, "start applies only to the first run")
+	w.want("a new")
+}
+
 func TestAResetIsNoFirstRun(t *testing.T) {
 	w := newWorld(t, from(topic, table))
 	w.startAtLatest()
