@@ -53,6 +53,12 @@ func (o *outbound) drained() bool {
 	return len(o.sent) == 0 && (o.halting() || o.empty() || !o.isOpen() && !o.cfg.deliversOnce())
 }
 
+// cursorAwaitsSession reports whether a stop would drop a batch that has only a cursor.
+// No position shows that one is outstanding.
+func (o *outbound) cursorAwaitsSession() bool {
+	return !o.isOpen() && slices.ContainsFunc(o.items, func(it *item) bool { return it.records == 0 && len(it.batch.Cursors) > 0 })
+}
+
 // queued returns the bytes that no writer has taken yet.
 func (o *outbound) queued() int64 {
 	if !o.isOpen() {
