@@ -21,7 +21,7 @@ func TestTypedRetryYieldsToALaterEventInAnotherFile(t *testing.T) {
 
 func TestTypedRetryGoesByTheKeyOfTheDelete(t *testing.T) {
 	root := newTypedRig(t, "upsert")
-	for _, keys := range [][2]string{{"id", "id,amount"}, {"id,amount", "amount,id"}, {"id,amount", "id"}, {"id", "amount"}} {
+	for _, keys := range [][3]string{{"id", "id,amount", "in doubt"}, {"id,amount", "amount,id"}, {"id,amount", "id"}, {"id", "amount", "in doubt"}} {
 		root.sub(keys[0]+" to "+keys[1], func(r *typedRig) {
 			c := &r.contracts[0]
 			c.Columns[1].Nullable, c.PrimaryKey = false, strings.Split(keys[0], ",")
@@ -30,6 +30,12 @@ func TestTypedRetryGoesByTheKeyOfTheDelete(t *testing.T) {
 			r.query("alter table $T drop constraint $T_pkey, add primary key (" + keys[1] + ")")
 			r.start().retry(0, put(1, 2), put(2, 1))
 			r.want(amounts, "2|1")
+			if keys[2] != "" {
+				r.query(r.query("select split_part(detail, 'run: ', 2) from $T_refused"))
+				r.start().retry(0, put(1, 2))
+				r.want(amounts, "1|2 2|1")
+			}
+			r.want(kept, "")
 		})
 	}
 }

@@ -2,6 +2,7 @@ package typedtable
 
 import (
 	"context"
+	"fmt"
 	"net/url"
 	"slices"
 
@@ -46,6 +47,24 @@ func (w *Writer) labelsOf(ctx context.Context, t *target) (labels []string, err 
 		w.labels[t.name] = labels
 	}
 	return labels, err
+}
+
+// settles reports that rows with the same key in b have the same one now.
+func (b basis) settles(now basis) bool {
+	return !slices.ContainsFunc(now.key, func(name string) bool { return !slices.Contains(b.key, name) })
+}
+
+// doubt keeps rows refused: by today's key, the change that overtook them may be another row's.
+func (k *work) doubt(overtaken map[row]bool, was basis) {
+	if k.doubts == nil {
+		k.doubts = map[record]error{}
+	}
+	for r, is := range overtaken {
+		if is {
+			k.doubts[r.record()] = fmt.Errorf("a later record deleted or replaced it under the earlier primary key (%s). If that was another row, retry after you run: delete from %s where key_id = '%x'",
+				list(was.key, quote), r.target.deleted, keyID(r.textOf(was.key)))
+		}
+	}
 }
 
 // has is false for a delete that lacks a column of an earlier key.

@@ -70,7 +70,11 @@ func (w *Writer) dropOvertaken(ctx context.Context, k *work, t *target) error {
 	for i := 0; err == nil && i < len(labels); i++ {
 		var overtaken map[row]bool
 		overtaken, err = w.overtaken(ctx, t, labels[i], filter(k.rows, func(r row) bool { return r.target == t && r.piece.retries() }))
-		k.rows = slices.DeleteFunc(k.rows, func(r row) bool { return overtaken[r] })
+		if was := t.basisOf(labels[i]); was.settles(t.basis()) {
+			k.rows = slices.DeleteFunc(k.rows, func(r row) bool { return overtaken[r] })
+		} else {
+			k.doubt(overtaken, was)
+		}
 	}
 	return err
 }

@@ -25,6 +25,8 @@ type work struct {
 	targets  []*target
 	rows     []row // in the order of their records
 	refusals []refusal
+	// doubts say why retried records stay refused without being tried.
+	doubts map[record]error
 }
 
 // gather opens the tables that pieces need.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"hash/crc32"
+	"maps"
 	"slices"
 	"time"
 
@@ -96,10 +97,11 @@ func (w *Writer) begin(k *work, alone bool) {
 
 func (w *Writer) writeRows(ctx context.Context, k *work, careful bool) (Kept, error) {
 	if careful {
-		causes, err := w.sift(ctx, k.rows)
+		causes, err := w.sift(ctx, filter(k.rows, func(r row) bool { return k.doubts[r.record()] == nil }))
 		if err != nil {
 			return nil, err
 		}
+		maps.Copy(causes, k.doubts)
 		return k.refuse(causes)
 	}
 	return nil, k.suspect(w.writeAll(ctx, k))
