@@ -19,12 +19,14 @@ func (s *Settings) comparesAll() bool {
 
 // unedited makes sure of that checksum, and has the turn continue it.
 func (p *pass) unedited(ctx context.Context, in *content.Reader, tn *turn, now seen) error {
-	if !p.set.comparesAll() || in.Compressed() {
+	if !p.set.comparesAll() || in.Compressed() || tn.copy != "" { // a copy is never read anew
 		return nil
 	}
 	sum := tn.witness.All
-	if sum.Len == 0 || checkIsDue(sum, now, tn.witness.Stored) {
+	if sum.Len == 0 || checkIsDue(sum, now, time.Since(tn.since), tn.witness.Stored) {
 		sum = content.Sum{Checked: now.mtime.UnixNano()}
+	} else if sum.Age(now.mtime) != 0 {
+		p.table.suspect(tn.file) // it may not change again
 	}
 	if err := in.Extend(ctx, &sum, tn.witness.All.Len); err != nil {
 		return notReadable(tn.path, tn.from, err)
@@ -38,7 +40,7 @@ func (p *pass) unedited(ctx context.Context, in *content.Reader, tn *turn, now s
 
 // checkIsDue spaces out the checks of a large file that keeps growing, whose cost would
 // otherwise be quadratic.
-func checkIsDue(sum content.Sum, now seen, resumed bool) bool {
-	age := sum.Age(now.mtime)
-	return age < 0 || age > 0 && (resumed || now.size <= sum.Len || int64(age/time.Second) >= sum.Len/recheckRate)
+func checkIsDue(sum content.Sum, now seen, idle time.Duration, resumed bool) bool {
+	age, waited := sum.Age(now.mtime), sum.Age(now.mtime.Add(idle))
+	return age < 0 || age > 0 && (resumed || now.size <= sum.Len || int64(waited/time.Second) >= sum.Len/recheckRate)
 }

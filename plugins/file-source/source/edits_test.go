@@ -78,6 +78,23 @@ func TestAnIdleFileGetsItsChecksum(t *testing.T) {
 	})
 }
 
+func TestACheckThatWasPutOffIsMadeUpFor(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dir, long := t.TempDir(), strings.Repeat(strings.Repeat("x", 1<<19)+"\n", 4)
+		write := func(text string, ms int64) {
+			if err := os.Chtimes(put(t, dir, "e", text), time.Time{}, time.UnixMilli(ms)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		write(long+"OPEN\n"+long, 1)
+		h := newHost(t).open(dir, `,"compare":"all","quiet_after":"2s"`)
+		h.awaitLines(9)
+		write(long+"DONE\n"+long+"new\n", 2)
+		h.awaitLines(10)
+		h.awaitLines(20)
+	})
+}
+
 func TestWhenAFileIsChecked(t *testing.T) {
 	const size = 60 << 20
 	for name, c := range map[string]struct {
@@ -93,7 +110,7 @@ func TestWhenAFileIsChecked(t *testing.T) {
 		"an older time":        {-1, 1, false, true},
 	} {
 		now := seen{size: size + c.growth, mtime: time.Unix(0, 0).Add(c.age)}
-		if got := checkIsDue(content.Sum{Len: size}, now, c.resumed); got != c.due {
+		if got := checkIsDue(content.Sum{Len: size}, now, 0, c.resumed); got != c.due {
 			t.Errorf("%s: due is %v", name, got)
 		}
 	}
