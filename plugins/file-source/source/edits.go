@@ -19,11 +19,11 @@ func (s *Settings) comparesAll() bool {
 
 // unedited makes sure of that checksum, and has the turn continue it.
 func (p *pass) unedited(ctx context.Context, in *content.Reader, tn *turn, now seen) error {
-	if !p.set.comparesAll() || in.Compressed() || tn.copy != "" { // a copy is never read anew
+	if !p.set.comparesAll() || in.Compressed() || tn.hasLeft() {
 		return nil
 	}
 	sum := tn.witness.All
-	if sum.Len == 0 || checkIsDue(sum, now, time.Since(tn.since), tn.witness.Stored) {
+	if sum.Len == 0 || tn.checkIsDue(now) {
 		sum = content.Sum{Checked: now.mtime.UnixNano()}
 	} else if sum.Age(now.mtime) != 0 {
 		p.table.suspect(tn.file) // it may not change again
@@ -40,7 +40,15 @@ func (p *pass) unedited(ctx context.Context, in *content.Reader, tn *turn, now s
 
 // checkIsDue spaces out the checks of a large file that keeps growing, whose cost would
 // otherwise be quadratic.
-func checkIsDue(sum content.Sum, now seen, idle time.Duration, resumed bool) bool {
-	age, waited := sum.Age(now.mtime), sum.Age(now.mtime.Add(idle))
-	return age < 0 || age > 0 && (resumed || now.size <= sum.Len || int64(waited/time.Second) >= sum.Len/recheckRate)
+func (tn *turn) checkIsDue(now seen) bool {
+	sum := tn.witness.All
+	age := sum.Age(now.mtime)
+	inPlace := now.size <= sum.Len && !now.mtime.Equal(tn.modified)
+	waited := int64((age+time.Since(tn.since))/time.Second) >= sum.Len/recheckRate
+	return age < 0 || age > 0 && (tn.witness.Stored || inPlace || waited)
+}
+
+// hasLeft is true of rotations. Read anew, their lines would come after newer ones.
+func (tn *turn) hasLeft() bool {
+	return tn.copy != "" || tn.pin != nil || tn.last || tn.rotatedOf != nil
 }

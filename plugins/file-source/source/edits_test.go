@@ -65,6 +65,18 @@ func TestAnEditThatKeepsTheLengthIsNoticed(t *testing.T) {
 	}
 }
 
+func TestAnEditedRotationIsNotReadAnew(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dir := t.TempDir()
+		export(t, dir, 1, "OPEN", 0)
+		h := newHost(t).open(dir, exported+`,"pattern":"e"`)
+		h.awaitLines(2000)
+		export(t, dir, 2, "DONE", 1)
+		move(t, dir, "e", "e.1")
+		h.awaitLines(2001)
+	})
+}
+
 func TestAnIdleFileGetsItsChecksum(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		dir, h := t.TempDir(), newHost(t)
@@ -104,13 +116,15 @@ func TestWhenAFileIsChecked(t *testing.T) {
 	}{
 		"unchanged at a start": {0, 0, true, false},
 		"grown at a start":     {1, 1, true, true},
-		"growing":              {59 * time.Second, 1, false, false},
+		"growing":              {30 * time.Second, 1, false, false},
 		"growing for long":     {time.Minute, 1, false, true},
 		"the same size":        {1, 0, false, true},
+		"as at the last turn":  {7, 0, false, false},
 		"an older time":        {-1, 1, false, true},
 	} {
 		now := seen{size: size + c.growth, mtime: time.Unix(0, 0).Add(c.age)}
-		if got := checkIsDue(content.Sum{Len: size}, now, 0, c.resumed); got != c.due {
+		tn := turn{witness: content.Witness{All: content.Sum{Len: size}, Stored: c.resumed}, since: time.Now(), modified: time.Unix(0, 7)}
+		if got := tn.checkIsDue(now); got != c.due {
 			t.Errorf("%s: due is %v", name, got)
 		}
 	}
