@@ -40,6 +40,20 @@ func TestTypedRetryGoesByTheKeyOfTheDelete(t *testing.T) {
 	}
 }
 
+func TestTypedAdviceOnADoubtSparesTheNotesOfTheNewKey(t *testing.T) {
+	r := newTypedRig(t, "upsert")
+	c := &r.contracts[0]
+	r.start().write(0, undecodable, undecodable, del(1))
+	c.Columns[1].Nullable, c.PrimaryKey = false, []string{"amount"}
+	r.query(r.refusesToStart("needs a unique index"))
+	h := r.start()
+	h.write(3, del(7, 1))
+	h.retry(0, put(1, 2))
+	r.query(r.query("select split_part(detail, 'run: ', 2) from $T_refused where position = 0"))
+	h.retry(0, put(1, 2), put(7, 1))
+	r.want(amounts, "1|2")
+}
+
 func TestTypedRetryGoesByTheEventTimeOfTheDelete(t *testing.T) {
 	r := newTypedRig(t, "upsert")
 	r.addEventTime()

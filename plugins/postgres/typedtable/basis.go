@@ -7,6 +7,8 @@ import (
 	"slices"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/twg-io/twg/plugins/postgres/pgstore"
 )
 
 // basis names the columns by which notes were made. A contract is usually edited between
@@ -55,14 +57,15 @@ func (b basis) settles(now basis) bool {
 }
 
 // doubt keeps rows refused: by today's key, the change that overtook them may be another row's.
-func (k *work) doubt(overtaken map[row]bool, was basis) {
+func (k *work) doubt(overtaken map[row]bool, was basis, label string) {
 	if k.doubts == nil {
 		k.doubts = map[record]error{}
 	}
 	for r, is := range overtaken {
 		if is {
-			k.doubts[r.record()] = fmt.Errorf("a later record deleted or replaced it under the earlier primary key (%s). If that was another row, retry after you run: delete from %s where key_id = '%x'",
-				list(was.key, quote), r.target.deleted, keyID(r.textOf(was.key)))
+			k.doubts[r.record()] = fmt.Errorf("a later record deleted or replaced it under the earlier primary key (%s). "+
+				"Remove the refused records with that key that should stay out; to let a retry write all others, run: delete from %s where key_id = '%x' and starts_with(key, %s)",
+				list(was.key, quote), r.target.deleted, keyID(r.textOf(was.key)), pgstore.Literal(label+" "))
 		}
 	}
 }

@@ -73,7 +73,7 @@ func (w *Writer) dropOvertaken(ctx context.Context, k *work, t *target) error {
 		if was := t.basisOf(labels[i]); was.settles(t.basis()) {
 			k.rows = slices.DeleteFunc(k.rows, func(r row) bool { return overtaken[r] })
 		} else {
-			k.doubt(overtaken, was)
+			k.doubt(overtaken, was, labels[i])
 		}
 	}
 	return err
