@@ -24,7 +24,7 @@ func (s *starter) findLatecomers(ctx context.Context) error {
 		}
 		if s.owner.resumed[a.Cohort] || known.Recreated(a.Stream) {
 			s.assigned[i].Initial = sdk.StartEarliest
-			s.log.Warn("start applies only to the first run, which this stream was no part of; reading from its earliest record. To give that up, use twg reset --start latest",
+			s.log.Warn("start applies only to the first run, which this stream was no part of; reading from its earliest record. To give that up, use twg reset --start latest on this partition alone",
 				"stream", a.Stream.String())
 		}
 	}
@@ -44,15 +44,17 @@ func (s *starter) noteResumedCohorts() {
 	}
 }
 
-// storedIncarnations returns none if the store cannot list its streams.
+// storedIncarnations returns none if the store cannot list its streams. An older plugin's
+// capabilities do not tell whether it can.
 func (s *starter) storedIncarnations(ctx context.Context) (offsetstore.Incarnations, error) {
 	var streams []sdk.Stream
 	var err error
 	if lister, ok := s.store.(sdk.StreamLister); ok {
 		streams, _, err = lister.ListStreams(ctx, sdk.StreamQuery{Gated: true})
 	}
-	if err != nil && sdk.KindOf(err) != sdk.KindFatal {
-		return nil, err
+	if err != nil && sdk.KindOf(err) == sdk.KindFatal {
+		s.log.Warn("the sink does not list its streams, so start also applies to a topic that was created anew", "error", err)
+		err = nil
 	}
-	return offsetstore.IncarnationsOf(streams), nil
+	return offsetstore.IncarnationsOf(streams), err
 }

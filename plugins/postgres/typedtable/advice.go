@@ -29,7 +29,7 @@ func (t *target) adviseType(c *column, problem, want string) string {
 	converted := quote(c.name) + "::text::" + want
 	switch want {
 	case "bytea": // a cast would take backslashes for escapes
-		converted, problem = "convert_to("+quote(c.name)+"::text, 'UTF8')", problem+" (for base64, use decode instead of convert_to)"
+		converted, problem = "convert_to("+quote(c.name)+"::text, 'UTF8')", problem+" (for base64, write decode and 'base64' for convert_to and 'UTF8')"
 	case "jsonb":
 		converted = "to_jsonb(" + quote(c.name) + ")"
 	}
