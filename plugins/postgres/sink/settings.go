@@ -18,6 +18,7 @@ type Settings struct {
 	DSN              string        `twg:"dsn,required,sensitive" doc:"where the database is: a URL, or key=value pairs" validate:"min=1"`
 	Table            string        `twg:"table,required" doc:"table that gets the rows, or schema.table; written as it is stored, without quotes" validate:"min=1"`
 	Mode             string        `twg:"mode" doc:"append or upsert: write the typed rows of the pipeline's contracts; table may then have {topic} and {contract}" validate:"oneof=append|upsert"`
+	RememberDeletes  bool          `twg:"remember_deletes" default:"false" doc:"for upsert: keep deleted keys, so that an older row that arrives late stays out"`
 	CreateTable      bool          `twg:"create_table" default:"true" doc:"create the table if it is missing"`
 	StoreSchema      string        `twg:"store_schema" default:"_twg" doc:"schema of the tables for coverage, cursors and epochs; created if it is missing" validate:"min=1,max=63"`
 	Connections      int           `twg:"connections" doc:"connections that write at the same time, each stream always on the same one; unset: up to four, by partitions and cores" validate:"min=1,max=64"`

@@ -17,6 +17,10 @@ var errTyped = sdk.Errorf(sdk.KindRejected, "", "typed tables have no raw record
 
 // typed returns nil for a raw sink.
 func (s Settings) typed(name pgx.Identifier, contracts []sdk.Contract) (_ *typedtable.Config, diags sdk.Diagnostics) {
+	if s.RememberDeletes && s.Mode != "upsert" {
+		diags.Errorf("remember_deletes", "Only upserts delete", `Set mode = "upsert", or remove remember_deletes.`)
+		return nil, diags
+	}
 	if s.Mode == "" || name == nil {
 		return nil, nil
 	}
@@ -25,7 +29,7 @@ func (s Settings) typed(name pgx.Identifier, contracts []sdk.Contract) (_ *typed
 		diags.Errorf("table", "Unknown placeholder", "Correct it: "+err.Error()+".")
 		return nil, diags
 	}
-	cfg := &typedtable.Config{Pattern: pattern, Contracts: contracts, Upsert: s.Mode == "upsert", Create: s.CreateTable}
+	cfg := &typedtable.Config{Pattern: pattern, Contracts: contracts, Upsert: s.Mode == "upsert", RememberDeletes: s.RememberDeletes, Create: s.CreateTable}
 	return cfg, cfg.Check()
 }
 

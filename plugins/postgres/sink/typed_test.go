@@ -27,6 +27,13 @@ func configureTyped(mode, table string, contracts ...sdk.Contract) (sdk.Capabili
 	return New().Configure(sdk.NewSettings(fmt.Appendf(nil, `{"dsn":"postgres://localhost/d","mode":%q,"table":%q}`, mode, table)).WithContracts(contracts))
 }
 
+func TestOnlyUpsertsRememberDeletes(t *testing.T) {
+	_, diags := New().Configure(sdk.NewSettings([]byte(`{"dsn":"postgres://localhost/d","table":"t","remember_deletes":true}`)))
+	if !strings.Contains(fmt.Sprint(diags), "Only upserts delete") {
+		t.Errorf("got %v", diags)
+	}
+}
+
 func TestTypedSettings(t *testing.T) {
 	keyless := func(column string) []sdk.Contract {
 		return []sdk.Contract{{Name: "c", Columns: []sdk.Column{nullable(column, sdk.TypeBool)}}}

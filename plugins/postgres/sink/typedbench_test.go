@@ -13,10 +13,12 @@ import (
 // BenchmarkTyped is BenchmarkWrite for rows of 12 columns and about 400 bytes. Keys
 // repeat after 16 frames.
 func BenchmarkTyped(b *testing.B) {
-	for _, mode := range []string{"append", "upsert"} {
-		b.Run(mode, func(b *testing.B) {
+	for _, c := range []struct{ name, mode, set string }{{"append", "append", ""}, {"upsert", "upsert", ""}, {"remember_deletes", "upsert", remembering}} {
+		b.Run(c.name, func(b *testing.B) {
 			contract, values := benchContract()
-			h := (&typedRig{rig: newRig(b, shared), mode: mode, table: "orders", contracts: []sdk.Contract{contract}}).start(streamA)
+			r := &typedRig{rig: newRig(b, shared), mode: c.mode, table: "orders", contracts: []sdk.Contract{contract}}
+			r.set = c.set
+			h := r.start(streamA)
 			batches := make([]*sdk.Batch, min(b.N, 16))
 			for i := range batches {
 				events := make([]event, benchRows)

@@ -63,7 +63,7 @@ func (r *typedRig) want(sql, want string) {
 
 func (r *typedRig) sink() *Sink {
 	r.t.Helper()
-	s := r.rig.sink()
+	s := (&rig{t: r.t, dsn: r.dsn}).sink()
 	text := fmt.Sprintf(`{"dsn":%q,"table":%q,"mode":%q,"linger":"0s"%s}`, r.dsn, r.table, r.mode, r.set)
 	if _, diags := s.Configure(sdk.NewSettings([]byte(text)).WithContracts(r.contracts)); diags.HasErrors() {
 		r.t.Fatalf("configure: %+v", diags)

@@ -16,6 +16,8 @@ type Config struct {
 	Pattern   Pattern
 	Contracts []sdk.Contract
 	Upsert    bool
+	// RememberDeletes keeps rows out that arrive after a newer delete.
+	RememberDeletes bool
 	// Create allows making a contract's table.
 	Create bool
 

@@ -13,7 +13,7 @@ import (
 // While a record may still be retried, TABLE_deleted has the versions of each key
 // that the table itself cannot tell: of deleted keys, and of all keys if rows have
 // no position or a trigger has kept theirs from advancing. Keys are text there, so
-// a change of their type does not touch it.
+// a change of their type does not touch it. With RememberDeletes, deletes stay for good.
 const (
 	deletedLayout = `key_id uuid, key text not null, ` + streamLayout + `, event_time bigint, is_put boolean, primary key (` + deletedKey + `)`
 	deletedKey    = keyInStream + `, position`
@@ -58,8 +58,11 @@ func (w *Writer) noteDeleted(ctx context.Context, t *target, rows []row) error {
 		return err
 	}
 	var awaited bool
-	if err := w.conn.QueryRow(ctx, "select "+sql).Scan(&awaited); err != nil || !awaited {
+	if err := w.conn.QueryRow(ctx, "select "+sql).Scan(&awaited); err != nil {
 		return err
+	}
+	if rows = filter(rows, func(r row) bool { return awaited || t.remembers && r.deletes() }); len(rows) == 0 {
+		return nil
 	}
 	return w.insertNotes(ctx, t, rows)
 }
@@ -81,6 +84,9 @@ func (w *Writer) clearDeleted(ctx context.Context, t *target) error {
 	awaited, err := w.awaitedSQL(ctx, t)
 	if err != nil {
 		return err
+	}
+	if t.remembers {
+		awaited += " or is_put is not true"
 	}
 	return w.exec(ctx, "delete from "+t.deleted+" where ctid = any(array(select ctid from "+t.deleted+" where not ("+awaited+") for update skip locked))")
 }

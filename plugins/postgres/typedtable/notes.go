@@ -17,10 +17,15 @@ type note struct {
 	key string
 	put bool
 	version
+	// lasting: it also keeps out later records with an earlier event time, as no tombstone does.
+	lasting bool
 }
 
 // implies reports that n overtakes whatever old does, which is of its key and stream.
 func (n note) implies(old note) bool {
+	if old.lasting && old.timed && !n.timed {
+		return false
+	}
 	return n.position >= old.position && n.timestamp >= old.timestamp && (n.put || !old.put) && (!n.timed || old.timed && n.time >= old.time)
 }
 
@@ -37,7 +42,7 @@ func notesOf(rows []row) (out []note) {
 		return ok && later.implies(n)
 	}
 	for _, r := range slices.Backward(rows) {
-		if n := (note{r.keyText(), !r.deletes(), r.version()}); !implied(n, true) && !implied(n, false) {
+		if n := (note{r.keyText(), !r.deletes(), r.version(), r.target.remembers}); !implied(n, true) && !implied(n, false) {
 			kept[place{n.key, n.stream, n.put}], out = n, append(out, n)
 		}
 	}
@@ -68,7 +73,7 @@ const insertNotesSQL = `with n (` + noteColumns + `) as (select * from
 		unnest($1::uuid[], $2::text[], $3::text[], $4::text[], $5::integer[], $6::bigint[], $7::text[], $8::bigint[], $9::bigint[], $10::boolean[])),
 	implied as (delete from %[1]s where ctid = any(array(select d.ctid from n, lateral (select ctid, key, timestamp_ms, event_time, is_put from %[1]s
 			where (` + keyInStream + `) = (n.key_id, n.cluster, n.topic, n.incarnation, n.partition) and position < n.position order by position desc limit 8) d
-		where n.key = d.key and n.timestamp_ms >= d.timestamp_ms and (n.is_put or not d.is_put) and (n.event_time is null or n.event_time >= d.event_time))))
+		where n.key = d.key and n.timestamp_ms >= d.timestamp_ms and (n.is_put or not d.is_put) and (n.event_time is null and not ($11 and d.event_time is not null) or n.event_time >= d.event_time))))
 	insert into %[1]s (` + noteColumns + `) select * from n on conflict (` + deletedKey + `) do nothing`
 
 const noteColumns = deletedKey + ", key, timestamp_ms, event_time, is_put"
@@ -80,14 +85,15 @@ func (w *Writer) insertNotes(ctx context.Context, t *target, rows []row) error {
 		a.add(label, n)
 	}
 	_, err := w.conn.Exec(ctx, fmt.Sprintf(insertNotesSQL, t.deleted), pgx.QueryExecModeDescribeExec,
-		a.id, a.cluster, a.topic, a.incarnation, a.partition, a.position, a.key, a.timestamp, a.time, a.put)
+		a.id, a.cluster, a.topic, a.incarnation, a.partition, a.position, a.key, a.timestamp, a.time, a.put, t.remembers)
 	return err
 }
 
 // readNotes takes a note from before is_put for a put wherever puts were noted.
+// Like insertNotes, it is planned anew each time.
 func (w *Writer) readNotes(ctx context.Context, t *target, label string, keys [][16]byte, visit func(key [16]byte, n note)) error {
 	rows, err := w.conn.Query(ctx, "select "+deletedKey+", timestamp_ms, event_time is not null, coalesce(event_time, 0), coalesce(is_put, $2) from "+t.deleted+
-		" where key_id = any($1) and "+labelSQL+" = $3", keys, !t.tracked, label)
+		" where key_id = any($1) and "+labelSQL+" = $3", pgx.QueryExecModeDescribeExec, keys, !t.tracked, label)
 	if err != nil {
 		return err
 	}

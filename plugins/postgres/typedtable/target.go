@@ -17,7 +17,7 @@ type target struct {
 	name, refused, deleted string // qualified and quoted
 	stored                 string // the table's name alone
 	contract               *sdk.Contract
-	upsert                 bool
+	upsert, remembers      bool
 
 	rel        *relation
 	refusedOID uint32
@@ -52,7 +52,7 @@ func namesOf(fields []field) (names []string) {
 func (c Config) newTarget(r route) *target {
 	p, names := c.Pattern, c.Pattern.names(r)
 	return &target{name: p.qualify(names[0]), refused: p.qualify(names[1]), deleted: p.qualify(names[2]), stored: names[0],
-		contract: c.contract(r.contract), upsert: c.Upsert}
+		contract: c.contract(r.contract), upsert: c.Upsert, remembers: c.RememberDeletes}
 }
 
 // bind chooses encoders for the types that rel has, or says all that is in the way.

@@ -66,17 +66,25 @@ func (w *Writer) Write(ctx context.Context, pieces []*Piece, way Way) (Kept, err
 	}
 	defer func() { w.pending = "" }()
 	retry := slices.ContainsFunc(pieces, (*Piece).retries)
-	w.begin(k, way.Alone || retry && w.cfg.Upsert)
-	if retry {
-		if err := w.admitRetries(ctx, k, pieces); err != nil {
-			return nil, explain(err)
-		}
+	w.begin(k, way.Alone || retry && w.cfg.Upsert || w.cfg.RememberDeletes && slices.ContainsFunc(k.rows, row.deletes))
+	if err := w.admit(ctx, k, pieces); err != nil {
+		return nil, explain(err)
 	}
 	kept, err := w.writeRows(ctx, k, way.Careful || retry && w.cfg.Upsert)
 	if err == nil {
 		err = w.finish(ctx, k, retry)
 	}
 	return kept, explain(err)
+}
+
+func (w *Writer) admit(ctx context.Context, k *work, pieces []*Piece) (err error) {
+	if slices.ContainsFunc(pieces, (*Piece).retries) {
+		err = w.admitRetries(ctx, k, pieces)
+	}
+	if err == nil && w.cfg.RememberDeletes {
+		err = w.dropLate(ctx, k)
+	}
+	return err
 }
 
 // turnLock is the first half of the key of the lock by which writers take turns.
