@@ -28,11 +28,22 @@ type Decoder interface {
 
 // Lines end with a newline. It is not part of the record, and nothing else is
 // taken away.
-type Lines struct{ Most int }
+type Lines struct {
+	Most int
+	// NUL has a zero byte take the place of the newline.
+	NUL bool
+}
+
+func (l Lines) delimiter() byte {
+	if l.NUL {
+		return 0
+	}
+	return '\n'
+}
 
 // Next implements Decoder.
 func (l Lines) Next(b []byte) ([]byte, int, error) {
-	end := bytes.IndexByte(b, '\n')
+	end := bytes.IndexByte(b, l.delimiter())
 	switch {
 	case end > l.Most:
 		return nil, 0, &TooLargeError{Bytes: int64(end), Most: l.Most}

@@ -43,9 +43,9 @@ func TestDecoders(t *testing.T) {
 		rest  string
 		large int64
 	}{
-		{"lines", Lines{5}, "a\n\nb\r\n12345\nrest", []string{"a", "", "b\r", "12345"}, "rest", 0},
-		{"a line too long", Lines{5}, "a\n123456\n", []string{"a"}, "123456\n", 6},
-		{"a line without end", Lines{5}, "123456", nil, "123456", 6},
+		{"lines", Lines{Most: 5}, "a\n\nb\r\n12345\nrest", []string{"a", "", "b\r", "12345"}, "rest", 0},
+		{"a line too long", Lines{Most: 5}, "a\n123456\n", []string{"a"}, "123456\n", 6},
+		{"a line without end", Lines{Most: 5}, "123456", nil, "123456", 6},
 		{"length", Length{5}, string(framed("a", "", "\n\x00", "12345")) + "\x00", []string{"a", "", "\n\x00", "12345"}, "\x00", 0},
 		{"a length too large", Length{5}, string(framed("a", "123456")), []string{"a"}, string(framed("123456")), 6},
 		{"the largest length", Length{5}, "\xff\xff\xff\xff", nil, "\xff\xff\xff\xff", 1<<32 - 1},
@@ -84,5 +84,5 @@ func fuzz(f *testing.F, d Decoder, most int) {
 	})
 }
 
-func FuzzLines(f *testing.F)  { fuzz(f, Lines{16}, 16) }
+func FuzzLines(f *testing.F)  { fuzz(f, Lines{Most: 16}, 16) }
 func FuzzLength(f *testing.F) { fuzz(f, Length{16}, 16) }

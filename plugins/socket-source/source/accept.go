@@ -78,7 +78,11 @@ func (r *reader) attend(ctx context.Context, c net.Conn) {
 	err := r.talk(ctx, cancel, c)
 	r.peers.Add(-1)
 	<-r.seats
-	if err != nil && !errors.Is(err, errProbe) && ctx.Err() == nil {
+	switch {
+	case err == nil || errors.Is(err, errProbe) || ctx.Err() != nil:
+	case errors.Is(err, errDropped): // a kind of its own, which no other warning holds back
+		r.warn("a peer's connection is closed within a record", "peer", from, "error", err)
+	default:
 		r.warn("a peer's connection is closed", "peer", from, "error", err)
 	}
 }

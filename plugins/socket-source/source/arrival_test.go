@@ -107,7 +107,7 @@ func TestBadPeers(t *testing.T) {
 		"a line too long":      {"", "good\n", strings.Repeat("x", 100), "the limit is 10"},
 		"a length too large":   {`,"framing":"length"`, "\x00\x00\x00\x04good", "\x7f\xff\xff\xff", "2147483647 bytes or more"},
 		"an idle one":          {`,"idle_timeout":"50ms"`, "good\n", "", "idle_timeout"},
-		"an end in mid-record": {"", "good\n", "half a", "6 bytes were there"},
+		"an end in mid-record": {"", "good\n", "half a", "6 bytes are dropped"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			address := freeAddress(t)

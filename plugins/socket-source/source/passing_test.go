@@ -21,7 +21,7 @@ import (
 // outage lets a step fail for a time, and says how often it was tried.
 func outage(t *testing.T, at step, cause error, lasts time.Duration) (tries int, err error) {
 	synctest.Test(t, func(*testing.T) {
-		r := &reader{set: &Settings{Listen: "unix:s", ListenTimeout: 10 * time.Second}, log: slog.New(slog.DiscardHandler)}
+		r := &reader{set: &Settings{Listen: "unix:s", ListenTimeout: 10 * time.Second}, sparse: newSparse(slog.New(slog.DiscardHandler))}
 		over := time.Now().Add(lasts)
 		_, err = persist(context.Background(), r, at, func() (net.Conn, error) {
 			if tries++; time.Now().Before(over) && tries < 1e6 {

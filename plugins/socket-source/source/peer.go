@@ -1,6 +1,7 @@
 package source
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -67,15 +68,27 @@ func (p *peer) awaitByte() error {
 
 // ended says what the end of a connection means.
 func (p *peer) ended(err error) error {
-	switch left := p.hi - p.lo; {
-	case errors.Is(err, io.EOF) && left == 0:
+	switch {
+	case errors.Is(err, io.EOF) && p.lo == p.hi:
 		return nil
 	case errors.Is(err, io.EOF):
-		return fmt.Errorf("it ended within a record, of which %d bytes were there; they are dropped", left)
+		err = errors.New("it ended within a record")
 	case errors.Is(err, os.ErrDeadlineExceeded):
-		return errors.New("it said nothing for idle_timeout")
+		err = errors.New("it said nothing for idle_timeout")
+	}
+	if p.lo < p.hi {
+		return fmt.Errorf("%w; %d %w%s", err, p.hi-p.lo, errDropped, p.framingHint())
 	}
 	return err
+}
+
+var errDropped = errors.New("bytes are dropped")
+
+func (p *peer) framingHint() string {
+	if p.set.Framing == "lines" && bytes.IndexByte(p.buf[p.lo:p.hi], 0) > 0 {
+		return `. If it ends its records with a zero byte, set framing = "nul"`
+	}
+	return ""
 }
 
 // gather reads until there is a record, and takes with it what else comes at

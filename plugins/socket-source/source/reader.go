@@ -17,7 +17,7 @@ import (
 type reader struct {
 	set     *Settings
 	log     *slog.Logger
-	sparse  sparse
+	sparse  *sparse
 	events  sdk.Events
 	limits  sdk.Limits
 	stream  *stream
@@ -43,7 +43,7 @@ type reader struct {
 
 func open(set *Settings, log *slog.Logger, ev sdk.Events) (*reader, error) {
 	r := &reader{
-		set: set, log: log, events: ev, limits: ev.Limits(), decoder: decoderOf(set),
+		set: set, log: log, sparse: newSparse(log), events: ev, limits: ev.Limits(), decoder: decoderOf(set),
 		stream: newStream(sdk.Stream{Cluster: set.Cluster, Topic: set.Stream}), seats: make(chan struct{}, set.seats()),
 	}
 	if set.TLS != nil {
@@ -63,7 +63,7 @@ func decoderOf(set *Settings) framing.Decoder {
 	if set.Framing == "length" {
 		return framing.Length{Most: int(set.MaxFrameBytes)}
 	}
-	return framing.Lines{Most: int(set.MaxFrameBytes)}
+	return framing.Lines{Most: int(set.MaxFrameBytes), NUL: set.Framing == "nul"}
 }
 
 // fail ends the source, unless it is being closed.
@@ -127,6 +127,7 @@ func (r *reader) Close(context.Context) error {
 		peers := r.peers.Load()
 		r.cancel()
 		r.wg.Wait()
+		r.sparse.flush()
 		r.warnOfLoss(peers + r.cutOff.Load())
 	})
 	return nil
