@@ -14,7 +14,7 @@ import (
 const recheckRate = 1 << 20
 
 func (s *Settings) comparesAll() bool {
-	return s.Compare == "all" || s.Compare == "auto" && (s.Format == "csv" || s.Format == "ndjson" && !s.Follow)
+	return s.Compare == "all" || s.Compare == "time" || s.Compare == "auto" && (s.Format == "csv" || s.Format == "ndjson" && !s.Follow)
 }
 
 // unedited makes sure of that checksum, and has the turn continue it.
@@ -23,6 +23,10 @@ func (p *pass) unedited(ctx context.Context, in *content.Reader, tn *turn, now s
 		return nil
 	}
 	sum := tn.witness.All
+	touched := sum.Len > 0 && sum.Age(now.mtime) != 0
+	if touched && p.set.Compare == "time" {
+		return errCut
+	}
 	if sum.Len == 0 || tn.checkIsDue(now) {
 		sum = content.Sum{Checked: now.mtime.UnixNano()}
 	} else if sum.Age(now.mtime) != 0 {
@@ -33,6 +37,9 @@ func (p *pass) unedited(ctx context.Context, in *content.Reader, tn *turn, now s
 	}
 	if !sum.Same(tn.witness.All) {
 		return errCut
+	}
+	if touched && tn.witness.Stored && now.size == sum.Len {
+		p.log.Warn(`a file was modified, but has only content that was read before, and is not read again; if that is a return to an earlier version, set compare = "time"`, "file", tn.path)
 	}
 	p.out.sum = &sum
 	return nil
