@@ -128,6 +128,8 @@ type Capabilities struct {
 	// was emptied, a directory that was restored or replaced) is then noticed and
 	// rebuilt. Without it nobody notices.
 	OwnCoverage bool
+	// FindsRows: the store answers for LaneRows.
+	FindsRows bool
 	// Fencing: the epoch is checked in the transaction of the data.
 	Fencing bool
 	// Idempotent: rows that are written again are there once.

@@ -33,6 +33,11 @@ const LaneRaw = "raw"
 // the Coverage of this lane instead. No real lane has this name.
 const LaneOwn = ""
 
+// LaneRows is asked of a store with FindsRows, whose rows can outlast their coverage. Its
+// coverage ends behind a stream's last row, if a new record at that position could be
+// dropped. A source that cannot reread is started above that. No real lane has this name.
+const LaneRows = "(rows)"
+
 // Acquired is a stream's new epoch.
 type Acquired struct {
 	Stream   Stream

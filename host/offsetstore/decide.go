@@ -152,7 +152,7 @@ func AfterAll(s sdk.Stream, cov *coverage.Set, used int64) Decision {
 
 // Forgotten is the alarm about lost records of a stream that cannot be reread.
 func Forgotten(s sdk.Stream, from, next int64) string {
-	return fmt.Sprintf("the gating sink lacks positions [%d,%d) of %s, which were delivered before and cannot be had again: it was restored or replaced. A secondary that lacks them cannot get them either", from, next, s)
+	return fmt.Sprintf("the gating sink lacks positions [%d,%d) of %s, which were delivered before and cannot be had again: it was restored or replaced, or has their rows without their positions, as a renamed table does. A secondary that lacks them cannot get them either", from, next, s)
 }
 
 // initial returns the query for a stream with no stored position.

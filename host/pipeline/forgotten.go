@@ -19,22 +19,33 @@ import (
 // inventoryPatience bounds a start's wait for them. A stop meanwhile keeps half of its time to drain.
 func (c *Config) inventoryPatience() time.Duration { return min(c.ShutdownTimeout/10, 3*time.Second) }
 
-// usedPositions returns how far the secondaries know each stream. A source that delivers
-// once numbers its records from wherever it is started, and they would drop a number's repeat.
-func (s *starter) usedPositions(ctx context.Context) map[sdk.Stream]int64 {
+// usedPositions returns how far the secondaries and the gate's rows know each stream. A source that
+// delivers once numbers its records from wherever it is started, and they would drop a number's repeat.
+func (s *starter) usedPositions(ctx context.Context) (map[sdk.Stream]int64, error) {
 	if !s.cfg.deliversOnce() {
-		return nil
+		return nil, nil
 	}
 	used, streams := map[sdk.Stream]int64{}, make([]sdk.Stream, len(s.names))
 	for i, n := range s.names {
 		streams[i] = n.Stream
 	}
-	for _, c := range s.heldByEach(ctx, s.cfg.Secondaries, streams) {
+	rows, err := s.lastRows(ctx, streams)
+	if err != nil {
+		return nil, err
+	}
+	for _, c := range append(rows, s.heldByEach(ctx, s.cfg.Secondaries, streams)...) {
 		if c.Set != nil {
 			used[c.Stream] = max(used[c.Stream], offsetstore.End(c.Set))
 		}
 	}
-	return used
+	return used, nil
+}
+
+func (s *starter) lastRows(ctx context.Context, streams []sdk.Stream) ([]sdk.StreamCoverage, error) {
+	if s.store == nil || !s.cfg.SinkCaps.FindsRows {
+		return nil, nil
+	}
+	return s.store.Coverage(ctx, sdk.LaneRows, streams)
 }
 
 // lowerToSecondaries lowers the first start positions of the streams at the given indexes to

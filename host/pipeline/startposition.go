@@ -17,7 +17,10 @@ func (s *starter) decide(ctx context.Context) error {
 	s.plan = make([]offsetstore.Decision, len(s.assigned))
 	var queries []sdk.Query
 	var asked []int
-	used := s.usedPositions(ctx)
+	used, err := s.usedPositions(ctx)
+	if err != nil {
+		return err
+	}
 	for i := range s.assigned {
 		if s.cfg.deliversOnce() && s.covered[i] != nil {
 			s.plan[i] = offsetstore.AfterAll(s.names[i].Stream, s.covered[i], used[s.names[i].Stream])

@@ -1456,7 +1456,10 @@ type Capabilities struct {
 	// Of a source: each commit is a write at its server, and reading does not wait for it.
 	CostlyCommits bool `protobuf:"varint,45,opt,name=costly_commits,json=costlyCommits,proto3" json:"costly_commits,omitempty"`
 	// Of a source: it answers Drain.
-	Drains        bool `protobuf:"varint,46,opt,name=drains,proto3" json:"drains,omitempty"`
+	Drains bool `protobuf:"varint,46,opt,name=drains,proto3" json:"drains,omitempty"`
+	// A store whose rows can outlast their coverage. Coverage of the lane "(rows)" then
+	// ends behind a stream's last row, if a new record at that position could be dropped.
+	FindsRows     bool `protobuf:"varint,48,opt,name=finds_rows,json=findsRows,proto3" json:"finds_rows,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1732,6 +1735,13 @@ func (x *Capabilities) GetCostlyCommits() bool {
 func (x *Capabilities) GetDrains() bool {
 	if x != nil {
 		return x.Drains
+	}
+	return false
+}
+
+func (x *Capabilities) GetFindsRows() bool {
+	if x != nil {
+		return x.FindsRows
 	}
 	return false
 }
@@ -8851,7 +8861,7 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x11ConfigureResponse\x128\n" +
 	"\fcapabilities\x18\x01 \x01(\v2\x14.twg.v1.CapabilitiesR\fcapabilities\x124\n" +
 	"\vdiagnostics\x18\x02 \x03(\v2\x12.twg.v1.DiagnosticR\vdiagnostics\x12\x1a\n" +
-	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\xac\t\n" +
+	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\xcb\t\n" +
 	"\fCapabilities\x122\n" +
 	"\bposition\x18\x01 \x01(\x0e2\x16.twg.v1.PositionRegimeR\bposition\x12&\n" +
 	"\x06origin\x18\x02 \x01(\x0e2\x0e.twg.v1.OriginR\x06origin\x12\x18\n" +
@@ -8896,7 +8906,9 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"keepsStart\x12\x12\n" +
 	"\x04bulk\x18+ \x01(\bR\x04bulk\x12%\n" +
 	"\x0ecostly_commits\x18- \x01(\bR\rcostlyCommits\x12\x16\n" +
-	"\x06drains\x18. \x01(\bR\x06drains\"=\n" +
+	"\x06drains\x18. \x01(\bR\x06drains\x12\x1d\n" +
+	"\n" +
+	"finds_rows\x180 \x01(\bR\tfindsRows\"=\n" +
 	"\n" +
 	"AnswerTime\x12\x15\n" +
 	"\x06max_ms\x18\x01 \x01(\x03R\x05maxMs\x12\x18\n" +

@@ -29,7 +29,7 @@ func toCapabilities(c sdk.Capabilities) *twgpb.Capabilities {
 		Shapes:        each(c.Shapes, func(s sdk.Shape) string { return string(s) }),
 		MaxBatchBytes: c.MaxBatchBytes, HoldsUntilClose: c.HoldsUntilClose, Targets: c.Targets, CanonicalTargets: c.CanonicalTargets,
 		GivesUp: c.GivesUp, Notes: c.Notes, RefusedIn: c.RefusedIn, WholeFrames: c.WholeFrames, ReadsTables: c.ReadsTables, FixedTables: c.FixedTables,
-		Topics: each(c.Topics, func(s string) []byte { return []byte(s) }), Shares: c.Shares, Renames: c.Renames, KeepsStart: c.KeepsStart, Bulk: c.Bulk,
+		Topics: each(c.Topics, func(s string) []byte { return []byte(s) }), Shares: c.Shares, Renames: c.Renames, KeepsStart: c.KeepsStart, Bulk: c.Bulk, FindsRows: c.FindsRows,
 		Memory: toMemory(c.Memory), MaxFileAgeMs: c.MaxFileAge.Milliseconds(), CostlyCommits: c.CostlyCommits, Drains: c.Drains,
 		SecondaryMemory: toMemory(c.SecondaryMemory),
 	}
@@ -44,7 +44,7 @@ func fromCapabilities(c *twgpb.Capabilities) (sdk.Capabilities, error) {
 		Shapes:        each(c.GetShapes(), func(s string) sdk.Shape { return sdk.Shape(s) }),
 		MaxBatchBytes: c.GetMaxBatchBytes(), HoldsUntilClose: c.GetHoldsUntilClose(), Targets: c.GetTargets(), CanonicalTargets: c.GetCanonicalTargets(),
 		GivesUp: c.GetGivesUp(), Notes: c.GetNotes(), RefusedIn: c.GetRefusedIn(), WholeFrames: c.GetWholeFrames(), ReadsTables: c.GetReadsTables(), FixedTables: c.GetFixedTables(),
-		Topics: each(c.GetTopics(), func(b []byte) string { return string(b) }), Shares: c.GetShares(), Renames: c.GetRenames(), KeepsStart: c.GetKeepsStart(), Bulk: c.GetBulk(),
+		Topics: each(c.GetTopics(), func(b []byte) string { return string(b) }), Shares: c.GetShares(), Renames: c.GetRenames(), KeepsStart: c.GetKeepsStart(), Bulk: c.GetBulk(), FindsRows: c.GetFindsRows(),
 		Memory: fromMemory(c.GetMemory()), MaxFileAge: fromFileAge(c.GetMaxFileAgeMs()), CostlyCommits: c.GetCostlyCommits(), Drains: c.GetDrains(),
 		SecondaryMemory: fromMemory(c.GetSecondaryMemory()),
 	}

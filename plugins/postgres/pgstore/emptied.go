@@ -3,6 +3,7 @@ package pgstore
 import (
 	"context"
 	"fmt"
+	"log/slog"
 
 	"github.com/jackc/pgx/v5"
 
@@ -23,8 +24,22 @@ func (st *Store) replaced(empty bool) error {
 		what = "is empty"
 		goOn = fmt.Sprintf("To go on without the old rows, run: insert into %s values (%s, 0, %d) on conflict (target) do update set file = excluded.file;", st.t.targets, name, emptiedOnPurpose)
 	}
-	return sdk.Errorf(sdk.KindFatal, "", "table %s %s, so that what it held would be skipped. Restore it if that was an accident. To read everything from the source again, run: with again as (update %s set raw_floor = 0 where target = %s returning id) delete from %s where stream in (select id from again); %s",
-		st.target, what, st.t.streams, name, st.t.coverage, goOn)
+	return sdk.Errorf(sdk.KindFatal, "", "table %s %s, so that what it held would be skipped. Restore it if that was an accident, with schema %s from the same backup. %s %s",
+		st.target, what, st.t.schema, st.adviseRereading(), goOn)
+}
+
+func (st *Store) adviseRereading() string {
+	return fmt.Sprintf("To read everything from the source again, run: with again as (update %s set raw_floor = 0 where target = %s returning id) delete from %s where stream in (select id from again);",
+		st.t.streams, Literal(st.target), st.t.coverage)
+}
+
+// warnOfRewrite cannot tell maintenance from a loss, since a position need not have a row.
+func (st *Store) warnOfRewrite(gates bool) {
+	advice := fmt.Sprintf("To have it refilled from raw, run: delete from %s where lane = '' and stream in (select id from %s where target = %s);", st.t.coverage, st.t.streams, Literal(st.target))
+	if gates {
+		advice = st.adviseRereading()
+	}
+	slog.Warn(fmt.Sprintf("table %s was rewritten. After VACUUM FULL or the like, all is well. If it was truncated and loaded from a backup, it lacks the rows since then: stop the hosts. %s", st.target, advice))
 }
 
 // pruneAll records that every stream was pruned up to its first hole. What was

@@ -40,6 +40,8 @@ func (st *Store) checkTarget(ctx context.Context, tx pgx.Tx) error {
 		if err := st.forgetOwn(ctx, tx); err != nil {
 			return err
 		}
+	} else if known {
+		st.warnOfRewrite(holds)
 	}
 	_, err = tx.Exec(ctx, "insert into "+st.t.targets+" values ($1, $2, $3) on conflict (target) do update set table_oid = excluded.table_oid, file = excluded.file",
 		st.target, st.table.OID, st.table.File)

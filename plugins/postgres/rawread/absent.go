@@ -11,6 +11,7 @@ import (
 
 const (
 	firstSQL     = `select s.n - 1, r."position" from ` + eachSpanSQL + `, lateral (` + rowsSQL + ` limit 1) r`
+	endSQL       = `select coalesce(max(r."position") + 1, 0) from ` + eachSpanSQL + `, lateral (` + rowsSQL + ` desc limit 1) r`
 	countSQL     = `select count(*) from ` + spanRowsSQL
 	elsewhereSQL = `select exists (select from ` + eachSpanSQL + ` join %s r on r."_twg_record_id" between s.low and s.high
 		where not exists (select from %s raw where raw."_twg_record_id" = r."_twg_record_id"))`
@@ -19,6 +20,12 @@ const (
 // FirstRows is a query for the index and the first position of each span that has a row.
 func FirstRows(table string, spans []sdk.Span) (sql string, args []any) {
 	return fmt.Sprintf(firstSQL, table), arguments(spans)
+}
+
+// End is the position behind a span's last row, or 0.
+func End(ctx context.Context, conn *pgx.Conn, table string, span sdk.Span) (end int64, err error) {
+	err = conn.QueryRow(ctx, fmt.Sprintf(endSQL, table), arguments([]sdk.Span{span})...).Scan(&end)
+	return end, err
 }
 
 // Dense reports whether the table has a row for every position of the spans.

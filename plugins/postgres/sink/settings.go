@@ -42,6 +42,7 @@ func (s Settings) capabilities(dial *pgdial.Dialer, name pgx.Identifier) sdk.Cap
 		Bulk:        true,
 		OffsetStore: true,
 		OwnCoverage: true,
+		FindsRows:   true,
 		Fencing:     true,
 		Idempotent:  true,
 		Shapes:      []sdk.Shape{sdk.ShapeRaw},

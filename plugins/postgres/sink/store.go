@@ -17,6 +17,9 @@ func (s *Sink) Acquire(ctx context.Context, owner string, streams []sdk.Stream) 
 
 // Coverage implements sdk.OffsetStore.
 func (s *Sink) Coverage(ctx context.Context, lane string, streams []sdk.Stream) (out []sdk.StreamCoverage, err error) {
+	if lane == sdk.LaneRows {
+		return s.lastRows(ctx, streams)
+	}
 	err = s.call(ctx, s.lineOf(lane), func(o *opened) (err error) {
 		out, err = o.store.Coverage(ctx, o.conn, lane, streams)
 		return err

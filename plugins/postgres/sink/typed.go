@@ -40,7 +40,7 @@ func (c *config) capabilities() sdk.Capabilities {
 	if c.typed == nil {
 		return caps
 	}
-	caps.Bulk = false
+	caps.Bulk, caps.FindsRows = false, c.typed.Upsert
 	caps.Shapes, caps.Replayable, caps.KeepsRefused, caps.Upserts = []sdk.Shape{sdk.ShapeTable}, false, true, c.typed.Upsert
 	caps.Memory, caps.SecondaryMemory, caps.ReadsTables = c.set.typedMemory(), c.set.asSecondary().typedMemory(), true
 	for _, table := range c.typed.Tables() {
