@@ -52,6 +52,8 @@ type cell struct {
 	slot, top *slot
 	// err is why the cell has no value. Its buffer has a null then.
 	err error
+	// distrusts is the least assumption that it does not take, unless it is zero.
+	distrusts value.Assumption
 }
 
 func newBuilder(c *Contract, mode Mode, r *reader) *builder {
@@ -67,6 +69,7 @@ func newBuilder(c *Contract, mode Mode, r *reader) *builder {
 	for _, f := range c.fields {
 		b.addCell(f)
 	}
+	b.guardCells()
 	b.root.noteNested()
 	if len(c.table.Columns) > len(c.fields) {
 		b.other = b.addBuffer(sdk.TypeJSON)

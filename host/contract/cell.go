@@ -21,7 +21,7 @@ func (b *builder) fillCells(keyOnly bool) *verdict {
 	var first *cell
 	for i := range b.cells {
 		c := &b.cells[i]
-		if s := c.slot; s == nil || s.value.Kind() <= value.Null || s.value.Untyped() || b.placeholder != nil {
+		if s := c.slot; s == nil || s.value.Kind() <= value.Null || s.value.Untyped() || b.placeholder != nil || c.distrusts != 0 {
 			c.err = b.fillCell(c, keyOnly)
 		} else if err := c.buffer.Append(s.value); err != nil || c.err != nil {
 			c.err = err
@@ -62,6 +62,9 @@ func (c *cell) verdict() *verdict {
 
 func (b *builder) fillCell(c *cell, keyOnly bool) error {
 	v, err := b.lookUp(c)
+	if err == nil && c.distrusts != 0 {
+		v, err = b.trust(c, v)
+	}
 	if v.Untyped() && c.buffer.Blank(v) {
 		v = nil
 	}

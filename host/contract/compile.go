@@ -12,7 +12,8 @@ import (
 
 type compiler struct {
 	*Contract
-	problems Problems
+	problems    Problems
+	exactFloats bool
 	// block and name say what is being compiled.
 	block, name string
 }

@@ -36,12 +36,14 @@ type Options struct {
 	NewDecoder func() value.Decoder
 	// Fingerprint stands for the schema in the contract's version.
 	Fingerprint string
+	// ExactFloats is for columns that have their types from a binary schema: nobody chose to round.
+	ExactFloats bool
 }
 
 // Compile returns a contract, or all that is wrong with it.
 func Compile(s spec.Contract, o Options) (*Contract, Problems) {
 	s.Format = cmp.Or(s.Format, spec.JSON)
-	c := compiler{Contract: &Contract{spec: s, newDecoder: o.NewDecoder}}
+	c := compiler{Contract: &Contract{spec: s, newDecoder: o.NewDecoder}, exactFloats: o.ExactFloats}
 	c.table = sdk.Contract{Name: s.Name, Doc: s.Doc, Version: version(s, o), PrimaryKey: s.PrimaryKey, EventTime: s.EventTime}
 	if c.compile(); c.problems != nil {
 		return nil, c.problems

@@ -20,7 +20,7 @@ func (b *builder) takeTombstone() *verdict {
 func (b *builder) deleteByRecordKey() *verdict {
 	b.root.fill(nil)
 	var own value.Tree
-	if inputs := b.keyInputs(); inputs != nil {
+	if inputs := b.keyInputs(); len(inputs) > 0 {
 		key, err := b.reader.key()
 		if err != nil {
 			return undecoded(err)
@@ -40,14 +40,19 @@ func (b *builder) deleteByRecordKey() *verdict {
 }
 
 // keyInputs are the columns of the value that the primary key consists or is computed of.
-func (b *builder) keyInputs() (inputs []*cell) {
-	needed := slices.Clone(b.key)
+func (b *builder) keyInputs() []*cell {
+	return slices.DeleteFunc(b.inputsOf(b.key), func(c *cell) bool { return c.origin != fromValue })
+}
+
+// inputsOf puts what they are computed of in the place of computed columns.
+func (b *builder) inputsOf(columns []int) (inputs []*cell) {
+	needed := slices.Clone(columns)
 	for i := len(b.cells) - 1; i >= 0; i-- {
 		switch c := &b.cells[i]; {
 		case !slices.Contains(needed, i):
 		case c.origin == fromExpr:
 			needed = slices.AppendSeq(needed, c.program.Inputs())
-		case c.origin == fromValue:
+		default:
 			inputs = append(inputs, c)
 		}
 	}

@@ -73,6 +73,7 @@ func (c *compiler) compileField(f *field) {
 func (c *compiler) compileReading(f *field) {
 	var err error
 	f.reading, err = readingOf(f.Column)
+	f.reading.Exact = c.exactFloats
 	c.require(err == nil, "zone", "Unknown time zone", `Use an IANA name such as "Europe/Paris", or "UTC".`)
 	c.require(f.Zone == "" || contains(f.Type, sdk.TypeTimestamp), "zone", "Zone without a timestamp", "Only timestamps have a zone.")
 	c.require(f.Unit == "" || spec.ValidUnit(f.Unit), "unit", "Unknown unit", "Use s, ms, us or ns.")

@@ -101,6 +101,7 @@ func (d *decoder) field(f *field, depth int) {
 	d.itemsLeft += int64(len(f.filler))
 	if d.value(f.schema, depth); d.err == nil {
 		d.rest = rest
+		d.tree.Assume(f.assumed)
 	}
 }
 

@@ -1,6 +1,10 @@
 package avro
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/twg-io/twg/host/contract/value"
+)
 
 // maxPairs bounds the work for two schemas, which can grow with the product of their sizes.
 const maxPairs = 100_000
@@ -86,6 +90,7 @@ func (r resolver) fields(written, wanted []field) []field {
 		if i, ok := places[f.name]; ok {
 			out[i].name, out[i].schema = f.name, r.resolve(out[i].schema, f.schema)
 		} else if f.filler = f.encodedDefault(); f.filler != nil {
+			f.assumed = value.AssumptionFor(len(written), len(places))
 			out = append(out, f)
 		}
 	}

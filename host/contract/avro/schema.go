@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/twg-io/twg/host/contract/value"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -63,7 +64,8 @@ type field struct {
 	hasDefault bool
 	defaultsTo any
 	// filler is the encoded default of a field that the writer lacks, else nil.
-	filler []byte
+	filler  []byte
+	assumed value.Assumption
 }
 
 // Select returns the record of a name: s itself, or one of its branches.

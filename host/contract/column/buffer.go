@@ -22,6 +22,8 @@ type Reading struct {
 	Dialect *Dialect
 	// Instants says that numbers count in UTC, whatever the dialect.
 	Instants bool
+	// Exact refuses a fraction whose digits a float would change.
+	Exact bool
 }
 
 // Dialect holds the conventions of Debezium's records where no schema names them:

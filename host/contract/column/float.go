@@ -19,7 +19,7 @@ func (b *Buffer) addFloat(v value.Value) error {
 }
 
 func (b *Buffer) float(v value.Value) (float64, error) {
-	if digits, scale, ok := v.Small(); ok && b.width == 8 && digits < 1<<53 && digits > -1<<53 {
+	if digits, scale, ok := v.Small(); ok && b.width == 8 && !b.reading.Exact && digits < 1<<53 && digits > -1<<53 {
 		return float64(digits) / float64(pow10[scale]), nil // both are exact, so the quotient is the nearest
 	}
 	if f := v.Float(); v.Kind() == value.Float && (b.width == 8 || float64(float32(f)) == f || math.IsNaN(f)) {
@@ -49,7 +49,16 @@ func (b *Buffer) nearest(v value.Value, text string) (float64, error) {
 		text != strconv.FormatFloat(f, 'f', -1, size) && text != strconv.FormatFloat(f, 'f', 0, size) {
 		return 0, b.inexact(v, errRounded)
 	}
+	if b.reading.Exact && strings.ContainsAny(text, ".eE") && !sameDigits(text, strconv.FormatFloat(f, 'e', -1, size)) {
+		return 0, b.inexact(v, errRounded)
+	}
 	return f, nil
+}
+
+func sameDigits(a, b string) bool {
+	a, _ = significant(a)
+	b, _ = significant(b)
+	return a == b
 }
 
 func withoutZeroFraction(number string) string {

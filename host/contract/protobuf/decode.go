@@ -70,6 +70,9 @@ func (d *Decoder) object(m *Message, rest cells) error {
 		if err := d.field(f, own); err != nil {
 			return inField(f.name, err)
 		}
+		if f.assumed != value.Written {
+			d.tree.Assume(f.assumed)
+		}
 	}
 	err := d.unknown(m, rest)
 	d.tree.End(at)

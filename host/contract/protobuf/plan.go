@@ -3,6 +3,8 @@ package protobuf
 import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"github.com/twg-io/twg/host/contract/value"
 )
 
 // Message is what decoding needs to know about a type of message.
@@ -21,6 +23,7 @@ type field struct {
 	name    string
 	kind    protoreflect.Kind
 	message *Message
+	assumed value.Assumption
 	// oneof counts from 1.
 	oneof                     int
 	repeated, isMap, required bool

@@ -17,7 +17,7 @@ const (
 	keptWriters = 256
 )
 
-var errNoHeader = errors.New(`it does not begin with a zero byte and a schema id; for records without those, set framing = "none"`)
+var errNoHeader = errors.New(`it does not begin with a zero byte and a schema id; if one version of the schema wrote all records without those, set framing = "none". Ids in headers are not supported`)
 
 // reading says how the records of a contract are decoded. It does not change.
 type reading struct {

@@ -101,10 +101,11 @@ func (l *loader) prepare(ctx context.Context, c *spec.Contract) (contract.Option
 			return contract.Options{}, err
 		}
 	}
+	exact := len(c.Columns) == 0 && c.Format != spec.JSON
 	if err := complete(c, r); err != nil || l.Offline && c.Schema.Registry != nil {
 		return contract.Options{}, err
 	}
-	return contract.Options{NewDecoder: r.newDecoder, Fingerprint: r.value.schema.fingerprint() + r.key.schema.fingerprint()}, nil
+	return contract.Options{NewDecoder: r.newDecoder, ExactFloats: exact, Fingerprint: r.value.schema.fingerprint() + r.key.schema.fingerprint()}, nil
 }
 
 func (l *loader) connect(_ context.Context, c *spec.Contract, r *reading) error {

@@ -19,8 +19,9 @@ type Tree struct {
 	arena []byte
 	name  string
 	// last is where the value that was finished last begins.
-	last int
-	err  error
+	last    int
+	err     error
+	assumed []assumed
 	// These outlast a Reset.
 	guesses []guess
 	habit   habit
@@ -32,8 +33,9 @@ const keptNodes, keptBytes = 1 << 14, 1 << 20
 // Reset empties t.
 func (t *Tree) Reset() {
 	if cap(t.nodes) > keptNodes || cap(t.arena) > keptBytes {
-		t.nodes, t.arena = nil, nil
+		t.nodes, t.arena, t.assumed = nil, nil, nil
 	}
+	t.assumed = t.assumed[:0]
 	t.nodes, t.arena, t.Schema, t.name, t.err = t.nodes[:0], t.arena[:0], "", "", nil
 }
 
