@@ -14,6 +14,17 @@ const keyIndexesSQL = `from pg_index
 	where indrelid = $1 and indisunique and indisvalid and indpred is null and indnkeyatts = cardinality($2::text[])
 	and $2 <@ array(select attname::text from pg_attribute where attrelid = $1 and attnum = any(indkey[0:indnkeyatts - 1]))`
 
+// checkKeyColumns does not let twg add one: no index has it, and stored rows would lack their key.
+func (t *target) checkKeyColumns(rel *relation) error {
+	for _, col := range t.contract.Columns {
+		if t.isKey(col) && rel.column(col.Name) == nil {
+			return sdk.Errorf(sdk.KindFatal, "", "it lacks the key column %s. If that was renamed, rename it in the table too. Otherwise fill it in the stored rows, after you run: %s",
+				quote(col.Name), t.extendSQL(rel))
+		}
+	}
+	return nil
+}
+
 func (w *Writer) checkKey(ctx context.Context, t *target) error {
 	if !t.upsert {
 		return nil

@@ -115,7 +115,7 @@ func (w *Writer) missingSQL(ctx context.Context, t *target) (string, error) {
 		if hint := t.renameHint(rel); hint != "" {
 			slog.Warn(hint)
 		}
-		return strings.TrimSpace(t.extendSQL(rel) + sides), nil
+		return strings.TrimSpace(t.extendSQL(rel) + sides), t.checkKeyColumns(rel)
 	}
 }
 

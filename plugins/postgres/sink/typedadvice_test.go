@@ -1,0 +1,30 @@
+//go:build services
+
+package sink
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestTypedAdviceTurnsNumbersIntoTimes(t *testing.T) {
+	root := newTypedRig(t, "append")
+	for unit, n := range map[string]string{"seconds": "1767348000", "microseconds": "1767348000000000"} {
+		root.sub(unit, func(r *typedRig) {
+			r.query("create table $T (note bigint); insert into $T values (" + n + ")")
+			r.contracts[0].Columns[2].Type = instant("us")
+			r.query(strings.Replace(r.refusesToStart("write that for seconds"), "seconds", unit, 1))
+			r.want("select note = '2026-01-02 10:00Z' from $T", "t")
+		})
+	}
+}
+
+func TestTypedAdviceAddsAKeyColumnBeforeItsIndex(t *testing.T) {
+	r := newTypedRig(t, "upsert", "create table orders (id integer primary key)", "insert into orders values (1)")
+	c := &r.contracts[0]
+	c.Columns[1].Nullable, c.PrimaryKey = false, []string{"id", "amount"}
+	r.query(r.refusesToStart(`lacks the key column "amount"`) + "update $T set amount = 1")
+	r.query(r.refusesToStart("needs a unique index"))
+	r.start().write(0, put(1, 1), put(1, 2))
+	r.want(amounts, "1|1 1|2")
+}
