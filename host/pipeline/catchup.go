@@ -19,7 +19,7 @@ func (p *Pipeline) checkRefused() error {
 // stopIfCaughtUp implements UntilCaughtUp. A topic that will soon be readable is
 // waited for. An absent one fails the run, but only after the rest is done.
 func (p *Pipeline) stopIfCaughtUp() {
-	if !p.cfg.UntilCaughtUp || p.leaving() || !p.caughtUp() || p.out.cursorAwaitsSession() {
+	if !p.cfg.UntilCaughtUp || p.leaving() || !p.caughtUp() || p.out.awaitsSession() {
 		return
 	}
 	switch done, err := p.in.topics.doneWaiting(p.log); {

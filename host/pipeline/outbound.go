@@ -53,6 +53,9 @@ func (o *outbound) drained() bool {
 	return len(o.sent) == 0 && (o.halting() || o.empty() || !o.isOpen() && !o.cfg.deliversOnce())
 }
 
+// awaitsSession keeps even an idle run going until the sink has had its chance to refuse.
+func (o *outbound) awaitsSession() bool { return !o.history.answered() || o.cursorAwaitsSession() }
+
 // cursorAwaitsSession reports whether a stop would drop a batch that has only a cursor.
 // No position shows that one is outstanding.
 func (o *outbound) cursorAwaitsSession() bool {

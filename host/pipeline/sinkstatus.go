@@ -17,6 +17,9 @@ type sinkHistory struct {
 
 func (h *sinkHistory) opened() { h.reached, h.err, h.failingSince = true, nil, time.Time{} }
 
+// answered reports that a session has opened or failed.
+func (h *sinkHistory) answered() bool { return h.reached || h.restarts > 0 }
+
 func (h *sinkHistory) restarted() { h.restarts++ }
 
 func (h *sinkHistory) failed(err error, since time.Time) { h.err, h.failingSince = err, since }
