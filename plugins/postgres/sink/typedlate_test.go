@@ -89,3 +89,45 @@ func TestTypedLateRowAndItsDeleteTakeTurns(t *testing.T) {
 		})
 	}
 }
+
+func TestTypedRememberedDeleteSparesARowThatIsReadAgain(t *testing.T) {
+	root, reset := newTypedRig(t, "upsert"), streamA
+	reset.Incarnation += "~1"
+	for name, c := range map[string]struct {
+		stream sdk.Stream
+		from   int
+	}{"reset": {reset, 0}, "reset after compaction": {reset, 2}, "copy": {streamB, 0}} {
+		root.sub(name, func(r *typedRig) {
+			r.set = remembering
+			history := []event{put(1, 1).at(10), del(1).at(30), put(1, 2).at(29)}
+			r.start().write(0, history...)
+			r.query("update $T set amount = 0")
+			r.start().on(c.stream).write(0, history[c.from:]...)
+			r.want(amounts, "1|2")
+		})
+	}
+}
+
+func TestTypedRememberedDeleteOutlastsTheNoteOfAPut(t *testing.T) {
+	withAndWithoutOrigins(t, func(r *typedRig) {
+		r.set = remembering
+		h := r.start()
+		h.write(0, undecodable, del(1, nil, nil, 10), del(2, nil, nil, 10), put(2, 1, nil, 11))
+		h.write(4, put(1, 1, nil, 11))
+		h.write(5, del(1), del(2), put(1, 2, nil, 5), put(2, 2, nil, 5), put(3, 3))
+		r.want(amounts, "3|3")
+	})
+}
+
+// In the other order, the work grows with the square of a key's notes in a transaction.
+func TestTypedImpliedNotesGoBeforeNewOnesCome(t *testing.T) {
+	r := newTypedRig(t, "upsert")
+	r.set = remembering
+	h := r.start()
+	h.write(0, del(1))
+	r.query(`create table seen (n serial, op text);
+		create function see() returns trigger language plpgsql as $$ begin insert into seen (op) values (tg_op); return coalesce(new, old); end $$;
+		create trigger see before insert or delete on $T_deleted for each row execute function see()`)
+	h.write(1, del(1))
+	r.want("select op from seen order by n", "DELETE INSERT")
+}

@@ -31,32 +31,15 @@ func (w *Writer) findLate(ctx context.Context, t *target, rows []row, late map[r
 	}
 	err := w.readNotes(ctx, t, t.basis().label(), slices.Collect(maps.Keys(known)), func(id [16]byte, n note) {
 		if !n.put {
-			n.lasting = true
-			known[id] = append(known[id], n)
+			known[id] = known[id].with(n.version)
 		}
 	})
 	for i, r := range rows {
 		if id := ids[i]; r.deletes() {
-			known[id] = known[id].with(note{version: r.version(), lasting: true})
+			known[id] = known[id].with(r.version())
 		} else if known[id].beat(r.version()) {
 			late[r] = true
 		}
 	}
 	return err
-}
-
-// deletes are those of one key.
-type deletes []note
-
-func (d deletes) with(n note) deletes {
-	n.nanos = 0 // as when it is stored
-	return append(slices.DeleteFunc(d, func(old note) bool { return n.stream == old.stream && n.implies(old) }), n)
-}
-
-// beat compares as winsSQL does. A tie goes to v, which arrives last.
-func (d deletes) beat(v version) bool {
-	return slices.ContainsFunc(d, func(n note) bool {
-		c := v.compareTime(n.version)
-		return c < 0 || c == 0 && !v.follows(n.version)
-	})
 }

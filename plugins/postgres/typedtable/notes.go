@@ -17,13 +17,14 @@ type note struct {
 	key string
 	put bool
 	version
-	// lasting: it also keeps out later records with an earlier event time, as no tombstone does.
+	// lasting is a remembered delete. It outlives the notes of puts, and its event time
+	// keeps out later records, as no tombstone does.
 	lasting bool
 }
 
 // implies reports that n overtakes whatever old does, which is of its key and stream.
 func (n note) implies(old note) bool {
-	if old.lasting && old.timed && !n.timed {
+	if old.lasting && (n.put || old.timed && !n.timed) {
 		return false
 	}
 	return n.position >= old.position && n.timestamp >= old.timestamp && (n.put || !old.put) && (!n.timed || old.timed && n.time >= old.time)
@@ -42,7 +43,7 @@ func notesOf(rows []row) (out []note) {
 		return ok && later.implies(n)
 	}
 	for _, r := range slices.Backward(rows) {
-		if n := (note{r.keyText(), !r.deletes(), r.version(), r.target.remembers}); !implied(n, true) && !implied(n, false) {
+		if n := (note{r.keyText(), !r.deletes(), r.version(), r.target.remembers && r.deletes()}); !implied(n, true) && !implied(n, false) {
 			kept[place{n.key, n.stream, n.put}], out = n, append(out, n)
 		}
 	}
@@ -68,13 +69,15 @@ func (a *noteArrays) add(label string, n note) {
 }
 
 // insertNotesSQL also removes notes that the new ones imply. It looks only at a key's
-// latest, because a stream with falling event times leaves one for each record.
+// latest, because a stream with falling event times leaves one for each record. The count
+// has that happen first: afterwards each search would wade through the key's new notes.
 const insertNotesSQL = `with n (` + noteColumns + `) as (select * from
 		unnest($1::uuid[], $2::text[], $3::text[], $4::text[], $5::integer[], $6::bigint[], $7::text[], $8::bigint[], $9::bigint[], $10::boolean[])),
 	implied as (delete from %[1]s where ctid = any(array(select d.ctid from n, lateral (select ctid, key, timestamp_ms, event_time, is_put from %[1]s
 			where (` + keyInStream + `) = (n.key_id, n.cluster, n.topic, n.incarnation, n.partition) and position < n.position order by position desc limit 8) d
-		where n.key = d.key and n.timestamp_ms >= d.timestamp_ms and (n.is_put or not d.is_put) and (n.event_time is null and not ($11 and d.event_time is not null) or n.event_time >= d.event_time))))
-	insert into %[1]s (` + noteColumns + `) select * from n on conflict (` + deletedKey + `) do nothing`
+		where n.key = d.key and n.timestamp_ms >= d.timestamp_ms and (n.is_put or not d.is_put) and (n.event_time is null or n.event_time >= d.event_time)
+			and not ($11 and d.is_put is not true and (n.is_put or n.event_time is null and d.event_time is not null)))) returning 1)
+	insert into %[1]s (` + noteColumns + `) select * from n where (select count(*) from implied) >= 0 on conflict (` + deletedKey + `) do nothing`
 
 const noteColumns = deletedKey + ", key, timestamp_ms, event_time, is_put"
 
