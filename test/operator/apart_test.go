@@ -45,3 +45,15 @@ func TestATableThatWasLoadedFromAnOlderCopySaysHowToRefillIt(t *testing.T) {
 		})
 	}
 }
+
+func TestANewPartitionIsNoRewrite(t *testing.T) {
+	w := newWorld(t, from(topic, table))
+	w.sh(catchUp, 0)
+	w.sql("alter table raw rename to plain; create table raw (like plain including all) partition by range (_twg_record_id); create table rest partition of raw default")
+	w.source.add("a")
+	w.sh(catchUp, 0)
+	w.sql("create table low partition of raw for values from (minvalue) to ('00000000-0000-0000-0000-000000000001')")
+	if said := w.sh(catchUp, 0); strings.Contains(said, "was rewritten") {
+		t.Error(said)
+	}
+}

@@ -29,17 +29,23 @@ func (st *Store) replaced(empty bool) error {
 }
 
 func (st *Store) adviseRereading() string {
-	return fmt.Sprintf("To read everything from the source again, run: with again as (update %s set raw_floor = 0 where target = %s returning id) delete from %s where stream in (select id from again);",
+	return fmt.Sprintf("To read everything from the source again (only if it still has everything, which a socket has not), run: with again as (update %s set raw_floor = 0 where target = %s returning id) delete from %s where stream in (select id from again);",
 		st.t.streams, Literal(st.target), st.t.coverage)
 }
 
 // warnOfRewrite cannot tell maintenance from a loss, since a position need not have a row.
-func (st *Store) warnOfRewrite(gates bool) {
+// A partitioned table's file also changes with each new partition.
+func (st *Store) warnOfRewrite(ctx context.Context, tx pgx.Tx, gates bool) error {
+	var partitioned bool
+	if err := tx.QueryRow(ctx, "select relkind = 'p' from pg_class where oid = $1", unprepared, st.table.OID).Scan(&partitioned); err != nil || partitioned {
+		return err
+	}
 	advice := fmt.Sprintf("To have it refilled from raw, run: delete from %s where lane = '' and stream in (select id from %s where target = %s);", st.t.coverage, st.t.streams, Literal(st.target))
 	if gates {
 		advice = st.adviseRereading()
 	}
 	slog.Warn(fmt.Sprintf("table %s was rewritten. After VACUUM FULL or the like, all is well. If it was truncated and loaded from a backup, it lacks the rows since then: stop the hosts. %s", st.target, advice))
+	return nil
 }
 
 // pruneAll records that every stream was pruned up to its first hole. What was

@@ -37,11 +37,12 @@ func (st *Store) checkTarget(ctx context.Context, tx pgx.Tx) error {
 	if gone := empty || known && oid != st.table.OID; gone && holds {
 		return st.replaced(empty)
 	} else if gone { // a secondary's: the host sees from what is left that it is to be filled again
-		if err := st.forgetOwn(ctx, tx); err != nil {
-			return err
-		}
+		err = st.forgetOwn(ctx, tx)
 	} else if known {
-		st.warnOfRewrite(holds)
+		err = st.warnOfRewrite(ctx, tx, holds)
+	}
+	if err != nil {
+		return err
 	}
 	_, err = tx.Exec(ctx, "insert into "+st.t.targets+" values ($1, $2, $3) on conflict (target) do update set table_oid = excluded.table_oid, file = excluded.file",
 		st.target, st.table.OID, st.table.File)

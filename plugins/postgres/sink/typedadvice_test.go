@@ -11,7 +11,7 @@ func TestTypedAdviceTurnsNumbersIntoTimes(t *testing.T) {
 	root := newTypedRig(t, "append")
 	for unit, n := range map[string]string{"seconds": "1767348000", "microseconds": "1767348000000000"} {
 		root.sub(unit, func(r *typedRig) {
-			r.query("create table $T (note bigint); insert into $T values (" + n + ")")
+			r.query("create table $T (note float8); insert into $T values (" + n + ")")
 			r.contracts[0].Columns[2].Type = instant("us")
 			r.query(strings.Replace(r.refusesToStart("write that for seconds"), "seconds", unit, 1))
 			r.want("select note = '2026-01-02 10:00Z' from $T", "t")

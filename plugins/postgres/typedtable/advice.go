@@ -32,7 +32,7 @@ func (t *target) adviseType(c *column, problem, want string) string {
 		converted, problem = "convert_to("+quote(c.name)+"::text, 'UTF8')", problem+" (for base64, write decode and 'base64' for convert_to and 'UTF8')"
 	case "timestamptz", "timestamp":
 		if c.typ.Category == "N" {
-			converted, problem = "timestamptz 'epoch' + ("+quote(c.name)+" || ' seconds')::interval", problem+" (if its numbers count milliseconds or microseconds, write that for seconds)"
+			converted, problem = "timestamptz 'epoch' + ("+quote(c.name)+"::text::numeric || ' seconds')::interval", problem+" (if its numbers count milliseconds or microseconds, write that for seconds)"
 		}
 	case "jsonb":
 		converted = "to_jsonb(" + quote(c.name) + ")"

@@ -15,7 +15,7 @@ func (w *Writer) End(ctx context.Context, s sdk.Stream) (end int64, err error) {
 		for table, prefix := range map[string]string{t.name: "_twg_", t.refused: "", t.deleted: ""} {
 			next, err := w.endIn(ctx, table, prefix, s)
 			if err != nil {
-				return 0, err
+				return 0, fmt.Errorf("scan %s, which must fit into statement_timeout: %w", table, err)
 			}
 			end = max(end, next)
 		}
