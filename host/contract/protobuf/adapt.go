@@ -5,8 +5,6 @@ import (
 	"slices"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
-
-	"github.com/twg-io/twg/host/contract/value"
 )
 
 // maxPairs bounds the work for two schemas, which can grow with the product of their sizes.
@@ -49,26 +47,17 @@ func (a adapter) adapt(m, reader *Message) {
 	m.fields = slices.Clone(m.fields)
 	inPlace := make([]*Message, len(m.fields))
 	if reader != nil && (reader.known == nil || m.wraps()) {
-		m.takeFields(reader, inPlace)
+		for _, wanted := range reader.fields {
+			if i := m.counterpart(wanted); i >= 0 {
+				inPlace[i] = wanted.message
+				m.fields[i].readAs(wanted)
+			} else if !wanted.required {
+				m.fields = append(m.fields, wanted)
+			}
+		}
 	}
 	for i := range inPlace {
 		m.fields[i].message = a.message(m.fields[i].message, inPlace[i])
-	}
-}
-
-// takeFields notes in inPlace the reader's type for each of m's own fields.
-func (m *Message) takeFields(reader *Message, inPlace []*Message) {
-	written, known := len(m.fields), 0
-	for _, wanted := range reader.fields {
-		if i := m.counterpart(wanted); i >= 0 {
-			inPlace[i], known = wanted.message, known+1
-			m.fields[i].readAs(wanted)
-		} else if !wanted.required {
-			m.fields = append(m.fields, wanted)
-		}
-	}
-	for i := written; i < len(m.fields); i++ {
-		m.fields[i].assumed = value.AssumptionFor(written, known)
 	}
 }
 

@@ -24,7 +24,7 @@ func (p *pass) unedited(ctx context.Context, in *content.Reader, tn *turn, now s
 	}
 	sum := tn.witness.All
 	touched := sum.Len > 0 && sum.Age(now.mtime) != 0
-	if touched && p.set.Compare == "time" {
+	if touched && p.set.Compare == "time" && (tn.witness.Stored || tn.changedInPlace(now)) {
 		return errCut
 	}
 	if sum.Len == 0 || tn.checkIsDue(now) {
@@ -39,7 +39,7 @@ func (p *pass) unedited(ctx context.Context, in *content.Reader, tn *turn, now s
 		return errCut
 	}
 	if touched && tn.witness.Stored && now.size == sum.Len {
-		p.log.Warn(`a file was modified, but has only content that was read before, and is not read again; if that is a return to an earlier version, set compare = "time"`, "file", tn.path)
+		p.log.Warn(`a file was modified, but has only content that was read before, and is not read again; if that is a return to an earlier version, set compare = "time" and touch the file`, "file", tn.path)
 	}
 	p.out.sum = &sum
 	return nil
@@ -50,9 +50,12 @@ func (p *pass) unedited(ctx context.Context, in *content.Reader, tn *turn, now s
 func (tn *turn) checkIsDue(now seen) bool {
 	sum := tn.witness.All
 	age := sum.Age(now.mtime)
-	inPlace := now.size <= sum.Len && !now.mtime.Equal(tn.modified)
 	waited := int64((age+time.Since(tn.since))/time.Second) >= sum.Len/recheckRate
-	return age < 0 || age > 0 && (tn.witness.Stored || inPlace || waited)
+	return age < 0 || age > 0 && (tn.witness.Stored || tn.changedInPlace(now) || waited)
+}
+
+func (tn *turn) changedInPlace(now seen) bool {
+	return now.size <= tn.witness.All.Len && !now.mtime.Equal(tn.modified)
 }
 
 // hasLeft is true of rotations. Read anew, their lines would come after newer ones.
