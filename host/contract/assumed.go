@@ -11,29 +11,47 @@ import (
 // renamed event time would have them lose to every stored row.
 
 var errAssumed = errors.New("the record's schema lacks this field, and its default must not decide which row is replaced. " +
-	"If it was renamed, retry with a contract whose version and names fit the record; otherwise declare the column with a default")
+	"If it was renamed, retry with a contract whose version and names fit the record. Otherwise declare all columns, this one with a default, and pin the schema with subject or version")
 
-// guardCells has an upsert distrust such defaults. One for a field that a key has gained is fine.
+// guard says which of a schema's defaults a cell refuses.
+type guard uint8
+
+const (
+	guardDisplaced guard = 1 << iota
+	guardWholeKey
+)
+
+// guardCells leaves out columns with a default of their own, and an expression may see to a rename itself.
 func (b *builder) guardCells() {
 	if !b.upsert || b.newDecoder == nil {
 		return
 	}
-	time := slices.IndexFunc(b.fields, func(f *field) bool { return f.Name == b.spec.EventTime })
-	for _, c := range b.inputsOf(append([]int{time}, b.key...)) {
-		c.distrusts = value.Displaced
-	}
-	if key := b.inputsOf(b.key); len(key) == 1 {
-		key[0].distrusts = value.Lacking
+	b.wholeKey = b.inputsOf(b.key)
+	for i := range b.cells {
+		c := &b.cells[i]
+		if c.fallback == nil && (slices.Contains(b.key, i) || c.Name == b.spec.EventTime) {
+			c.guard |= guardDisplaced
+		}
+		if c.fallback == nil && slices.Contains(b.wholeKey, c) {
+			c.guard |= guardWholeKey
+		}
 	}
 }
 
-// trust lets the column's own default take the place of one that it distrusts.
-func (b *builder) trust(c *cell, v value.Value) (value.Value, error) {
-	switch why := max(b.reader.tree.Assumption(v), b.reader.keyPart.tree.Assumption(v)); {
-	case why < c.distrusts || v.Kind() <= value.Null:
-		return v, nil
-	case c.fallback != nil:
-		return nil, nil
+func (b *builder) distrusts(c *cell, v value.Value) bool {
+	why := b.assumption(v)
+	if why == value.Written || v.Kind() <= value.Null {
+		return false
 	}
-	return nil, errAssumed
+	return c.guard&guardDisplaced != 0 && why == value.Displaced ||
+		c.guard&guardWholeKey != 0 && !slices.ContainsFunc(b.wholeKey, b.isWritten)
+}
+
+func (b *builder) isWritten(c *cell) bool {
+	v, err := b.lookUp(c)
+	return err != nil || b.assumption(v) == value.Written
+}
+
+func (b *builder) assumption(v value.Value) value.Assumption {
+	return max(b.reader.tree.Assumption(v), b.reader.keyPart.tree.Assumption(v))
 }

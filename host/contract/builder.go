@@ -22,6 +22,8 @@ type builder struct {
 	root   *slot
 	cells  []cell
 	schema *arrow.Schema
+	// wholeKey is what the primary key consists or is computed of.
+	wholeKey []*cell
 	// buffers are in the order of the schema, and end with these; other may be nil.
 	buffers                                []*column.Buffer
 	other, frameRows, deletes, unchangedOf *column.Buffer
@@ -51,9 +53,8 @@ type cell struct {
 	// slot is nil unless the column points into the value. top is the first step there.
 	slot, top *slot
 	// err is why the cell has no value. Its buffer has a null then.
-	err error
-	// distrusts is the least assumption that it does not take, unless it is zero.
-	distrusts value.Assumption
+	err   error
+	guard guard
 }
 
 func newBuilder(c *Contract, mode Mode, r *reader) *builder {

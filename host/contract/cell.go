@@ -21,7 +21,7 @@ func (b *builder) fillCells(keyOnly bool) *verdict {
 	var first *cell
 	for i := range b.cells {
 		c := &b.cells[i]
-		if s := c.slot; s == nil || s.value.Kind() <= value.Null || s.value.Untyped() || b.placeholder != nil || c.distrusts != 0 {
+		if s := c.slot; s == nil || s.value.Kind() <= value.Null || s.value.Untyped() || b.placeholder != nil || c.guard != 0 {
 			c.err = b.fillCell(c, keyOnly)
 		} else if err := c.buffer.Append(s.value); err != nil || c.err != nil {
 			c.err = err
@@ -62,8 +62,8 @@ func (c *cell) verdict() *verdict {
 
 func (b *builder) fillCell(c *cell, keyOnly bool) error {
 	v, err := b.lookUp(c)
-	if err == nil && c.distrusts != 0 {
-		v, err = b.trust(c, v)
+	if err == nil && c.guard != 0 && b.distrusts(c, v) {
+		return errAssumed
 	}
 	if v.Untyped() && c.buffer.Blank(v) {
 		v = nil

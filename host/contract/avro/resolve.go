@@ -86,15 +86,36 @@ func (s *Schema) counterpart(writer *Schema) *Schema {
 func (r resolver) fields(written, wanted []field) []field {
 	out := slices.Clone(written)
 	places := match(written, wanted)
-	for _, f := range wanted {
+	unknown := unknownAt(written, places)
+	for at, f := range wanted {
 		if i, ok := places[f.name]; ok {
 			out[i].name, out[i].schema = f.name, r.resolve(out[i].schema, f.schema)
 		} else if f.filler = f.encodedDefault(); f.filler != nil {
-			f.assumed = value.AssumptionFor(len(written), len(places))
+			f.assumed = f.schema.assumptionFor(unknown[at])
 			out = append(out, f)
 		}
 	}
 	return out
+}
+
+// unknownAt has the types of the fields that are not wanted, by place.
+func unknownAt(written []field, places map[string]int) map[int]*Schema {
+	unknown := map[int]*Schema{}
+	for i, f := range written {
+		unknown[i] = f.schema
+	}
+	for _, i := range places {
+		delete(unknown, i)
+	}
+	return unknown
+}
+
+func (s *Schema) assumptionFor(inPlace *Schema) value.Assumption {
+	fits := func(b *Schema) bool { return b.kind != kindNull && s.counterpart(b) != nil }
+	if inPlace != nil && slices.ContainsFunc(inPlace.choices(), fits) {
+		return value.Displaced
+	}
+	return value.Lacking
 }
 
 // match says where the writer has each wanted field. The aliases of both count,

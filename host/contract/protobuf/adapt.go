@@ -52,6 +52,7 @@ func (a adapter) adapt(m, reader *Message) {
 				inPlace[i] = wanted.message
 				m.fields[i].readAs(wanted)
 			} else if !wanted.required {
+				wanted.assumed = true
 				m.fields = append(m.fields, wanted)
 			}
 		}

@@ -70,8 +70,8 @@ func (d *Decoder) object(m *Message, rest cells) error {
 		if err := d.field(f, own); err != nil {
 			return inField(f.name, err)
 		}
-		if f.assumed != value.Written {
-			d.tree.Assume(f.assumed)
+		if f.assumed {
+			d.tree.Assume(value.Lacking)
 		}
 	}
 	err := d.unknown(m, rest)

@@ -3,8 +3,6 @@ package protobuf
 import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/reflect/protoreflect"
-
-	"github.com/twg-io/twg/host/contract/value"
 )
 
 // Message is what decoding needs to know about a type of message.
@@ -23,7 +21,8 @@ type field struct {
 	name    string
 	kind    protoreflect.Kind
 	message *Message
-	assumed value.Assumption
+	// assumed: only the reader has it.
+	assumed bool
 	// oneof counts from 1.
 	oneof                     int
 	repeated, isMap, required bool

@@ -1,6 +1,7 @@
 package schemas
 
 import (
+	"cmp"
 	"encoding/binary"
 	"math"
 	"strings"
@@ -12,11 +13,12 @@ import (
 
 const distrusted = "contract: the record's schema lacks this field*"
 
-// longs is a record whose fields default to 0.
+// longs is a record whose fields default to 0. Another type follows a colon.
 func longs(names string) string {
 	var fields []string
 	for name := range strings.FieldsSeq(names) {
-		fields = append(fields, `{"name":"`+name+`","type":"long","default":0}`)
+		name, kind, _ := strings.Cut(name, ":")
+		fields = append(fields, `{"name":"`+name+`","type":"`+cmp.Or(kind, "long")+`","default":0}`)
 	}
 	return record("R", fields...)
 }
@@ -29,6 +31,9 @@ func TestADefaultDoesNotDecideWhichRowIsReplaced(t *testing.T) {
 		"renamed event time": {"id", "id org when", distrusted},
 		"gained key part":    {"id org", "id at", "1 0 1 null"},
 		"gained event time":  {"id", "id org", "1 1 0 null"},
+		"all key parts":      {"id org", "at", distrusted},
+		"dropped elsewhere":  {"id", "fax id org", `1 1 0 {"fax":1}`},
+		"of another type":    {"id", "id org fax:int", `1 1 0 {"fax":1}`},
 		"another renamed":    {"id", "id firm at", `1 0 1 {"firm":1}`},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -41,13 +46,13 @@ func TestADefaultDoesNotDecideWhichRowIsReplaced(t *testing.T) {
 	}
 }
 
-func TestAColumnsOwnDefaultMayBeTheKey(t *testing.T) {
+func TestAKeyColumnWithADefaultTakesTheSchemas(t *testing.T) {
 	w, c := &world{T: t}, avroByID
 	other := w.register("s", "", longs("no"))
 	w.register("s", "", longs("id"))
 	c.Schema.Subject, c.Columns = "s", []spec.Column{{Column: sdk.Column{Name: "id", Type: sdk.Type{Kind: sdk.TypeInt64}}, Default: "7"}}
 	w.must(w.load(c))
-	w.expect(w.values(other+"\x02"), `7 {"no":1}`)
+	w.expect(w.values(other+"\x02"), `0 {"no":1}`)
 }
 
 func TestAProtobufZeroIsAKeyOnlyIfItsSchemaHasTheField(t *testing.T) {

@@ -8,17 +8,9 @@ const (
 	Written Assumption = iota
 	// Lacking: the writer's schema has no such field.
 	Lacking
-	// Displaced: it also has a field that the reader lacks, as after a rename.
+	// Displaced: in its place is one of the same kind that the reader lacks, as after a rename.
 	Displaced
 )
-
-// AssumptionFor is that of a schema with so many fields, of which the reader knows some.
-func AssumptionFor(written, known int) Assumption {
-	if known < written {
-		return Displaced
-	}
-	return Lacking
-}
 
 type assumed struct {
 	from, to int
