@@ -131,3 +131,15 @@ func TestTypedImpliedNotesGoBeforeNewOnesCome(t *testing.T) {
 	h.write(1, del(1))
 	r.want("select op from seen order by n", "DELETE INSERT")
 }
+
+func TestTypedResetStreamIgnoresItsEarlierDeletes(t *testing.T) {
+	withAndWithoutOrigins(t, func(r *typedRig) {
+		reset := streamA
+		r.set, reset.Incarnation = remembering, reset.Incarnation+"~1"
+		r.start().write(0, del(1, nil, nil, 9), del(2).at(30))
+		h := r.start().on(reset)
+		h.write(0, put(1, 1, nil, 8), del(2).at(30), undecodable.at(29))
+		h.retry(2, put(2, 2).at(29))
+		r.want(amounts, "1|1 2|2")
+	})
+}

@@ -62,5 +62,5 @@ func (d deletes) beat(v version) bool {
 // losesTo compares as winsSQL does, except that a stream that was reset brings its own deletes again.
 func (v version) losesTo(deleted version) bool {
 	c := v.compareTime(deleted)
-	return c < 0 || c == 0 && !v.follows(deleted) && !begunAnew(v.stream, deleted.stream)
+	return (c < 0 || c == 0 && !v.follows(deleted)) && !begunAnew(v.stream, deleted.stream)
 }

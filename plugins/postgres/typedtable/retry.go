@@ -97,6 +97,9 @@ func (w *Writer) overtaken(ctx context.Context, t *target, label string, rows []
 // A delete never stands in for a tombstone: it may have lost to a row that the tombstone removes.
 func (r row) overtakenBy(n note, by basis) bool {
 	v := r.version()
+	if !n.put && begunAnew(v.stream, n.stream) { // it brings its own deletes again
+		return false
+	}
 	v.nanos = 0 // notes have none
 	if by.time != "" {
 		v.time, _, v.timed = r.timeIn(r.target.index(by.time))
