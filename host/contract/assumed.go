@@ -26,7 +26,7 @@ func (b *builder) guardCells() {
 	if !b.upsert || b.newDecoder == nil {
 		return
 	}
-	b.wholeKey = b.inputsOf(b.key)
+	b.wholeKey = b.keySources()
 	for i := range b.cells {
 		c := &b.cells[i]
 		if c.fallback == nil && (slices.Contains(b.key, i) || c.Name == b.spec.EventTime) {

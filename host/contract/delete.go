@@ -41,12 +41,12 @@ func (b *builder) deleteByRecordKey() *verdict {
 
 // keyInputs are the columns of the value that the primary key consists or is computed of.
 func (b *builder) keyInputs() []*cell {
-	return slices.DeleteFunc(b.inputsOf(b.key), func(c *cell) bool { return c.origin != fromValue })
+	return slices.DeleteFunc(b.keySources(), func(c *cell) bool { return c.origin != fromValue })
 }
 
-// inputsOf puts what they are computed of in the place of computed columns.
-func (b *builder) inputsOf(columns []int) (inputs []*cell) {
-	needed := slices.Clone(columns)
+// keySources also has those from outside the value.
+func (b *builder) keySources() (inputs []*cell) {
+	needed := slices.Clone(b.key)
 	for i := len(b.cells) - 1; i >= 0; i-- {
 		switch c := &b.cells[i]; {
 		case !slices.Contains(needed, i):

@@ -24,12 +24,12 @@ func (st *Store) replaced(empty bool) error {
 		what = "is empty"
 		goOn = fmt.Sprintf("To go on without the old rows, run: insert into %s values (%s, 0, %d) on conflict (target) do update set file = excluded.file;", st.t.targets, name, emptiedOnPurpose)
 	}
-	return sdk.Errorf(sdk.KindFatal, "", "table %s %s, so that what it held would be skipped. Restore it if that was an accident, with schema %s from the same backup. %s %s",
+	return sdk.Errorf(sdk.KindFatal, "", "table %s %s, so that what it held would be skipped. Restore it if that was an accident, from one backup with schema %s and all tables whose positions that keeps. %s %s",
 		st.target, what, st.t.schema, st.adviseRereading(), goOn)
 }
 
 func (st *Store) adviseRereading() string {
-	return fmt.Sprintf("To read everything from the source again (only if it still has everything, which a socket has not), run: with again as (update %s set raw_floor = 0 where target = %s returning id) delete from %s where stream in (select id from again);",
+	return fmt.Sprintf("To read again what the source still has (a socket has nothing), and give up the rest, run: with again as (update %s set raw_floor = 0 where target = %s returning id) delete from %s where stream in (select id from again);",
 		st.t.streams, Literal(st.target), st.t.coverage)
 }
 
