@@ -33,6 +33,19 @@ func TestWarningsThatWereHeldBackAreCounted(t *testing.T) {
 	})
 }
 
+func TestClosingLogsWhatWasHeldBack(t *testing.T) {
+	h := newHost(t).open(`"listen":%q`, freeAddress(t))
+	for n := range 2 {
+		h.reader.(*reader).warn("lost", "n", n)
+	}
+	h.close()
+	h.set(func() {
+		if !strings.Contains(h.log.String(), "n=1") {
+			t.Error(h.log.String())
+		}
+	})
+}
+
 func TestRecordsThatEndWithAZeroByte(t *testing.T) {
 	send := func(framing string) *host {
 		address := freeAddress(t)
