@@ -58,7 +58,9 @@ var contractAttributes = []attribute[*Contract]{
 	textAttribute("message", func(c *Contract) *string { return &c.Schema.Message }),
 	textAttribute("key_schema_file", func(c *Contract) *string { return &c.Schema.KeyFile }),
 	textAttribute("key_message", func(c *Contract) *string { return &c.Schema.KeyMessage }),
-	{"framing", cty.String, "", func(c *Contract, v cty.Value) error { return oneOf(&c.Schema.Framing, v, "confluent", "none") }},
+	{"framing", cty.String, "", func(c *Contract, v cty.Value) error {
+		return oneOf(&c.Schema.Framing, v, "confluent", "prefix", "none")
+	}},
 }
 
 var ruleAttributes = []attribute[*spec.Rule]{

@@ -22,7 +22,7 @@ const OtherColumn = "other"
 // Contract is a compiled contract. It does not change.
 type Contract struct {
 	spec       spec.Contract
-	newDecoder func() value.Decoder
+	newDecoder func(value.Header) value.Decoder
 	table      sdk.Contract
 	fields     []*field
 	// key and checked number the fields of the primary key and those with checks.
@@ -33,7 +33,7 @@ type Contract struct {
 
 // Options supply a format that has a schema. Without them such a contract is only checked.
 type Options struct {
-	NewDecoder func() value.Decoder
+	NewDecoder func(value.Header) value.Decoder
 	// Fingerprint stands for the schema in the contract's version.
 	Fingerprint string
 	// ExactFloats is for columns that have their types from a binary schema: nobody chose to round.

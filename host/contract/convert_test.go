@@ -107,7 +107,7 @@ func TestAMissingSchemaRefusesNothing(t *testing.T) {
 	for _, when := range []string{"", "key != 0 && value.a != 0"} {
 		s := plain("a int32", "id int32; from key")
 		s.PrimaryKey, s.When, s.Filter = []string{"id"}, when, "a != 2"
-		c := compiled(s, Options{NewDecoder: func() value.Decoder { return slowSchemas{} }})
+		c := compiled(s, Options{NewDecoder: func(value.Header) value.Decoder { return slowSchemas{} }})
 		cv := must(NewSet([]*Contract{c}, spec.Routes{Default: []string{"c"}})).NewConverter(Upsert)
 		_, _, err := cv.Convert(frameOf(`1 => {"a":1}`, `1 => ?`, `? => {"a":2}`, `? => tombstone`), nil)
 		if e, ok := errors.AsType[*PendingError](err); !ok || e.Row != 1 || strings.Count(e.Error(), "?") != 3 {

@@ -39,7 +39,7 @@ func newReader(c *Contract, rec *record) *reader {
 func (c *Contract) decoder(rec *record) value.Decoder {
 	switch {
 	case c.newDecoder != nil:
-		return c.newDecoder()
+		return c.newDecoder(rec.header)
 	case c.spec.Format == spec.CSV:
 		return newCSVDecoder(c, rec)
 	case c.spec.Format == spec.JSON:

@@ -21,7 +21,7 @@ func TestExamples(t *testing.T) {
 	t.Cleanup(fake.Close)
 	s := startServers(t, fake.URL)
 	s.run(t, withRegistry)
-	s.run(t, cases{"earthquakes": earthquakes, "protobuf": protobuf})
+	s.run(t, cases{"earthquakes": earthquakes, "protobuf": protobuf, "headers": idsInHeaders})
 	s.run(t, withTrails)
 }
 
@@ -96,6 +96,15 @@ func debezium(w *world) {
 	}
 }
 
+func idsInHeaders(w *world) {
+	w.produce("changes_with_headers", "every_avro", "every_protobuf_with_headers", "every_json")
+	w.catchUp(examples + "debezium.hcl")
+	w.expect("select id, notes, balance from customers", "1|a long text|-7.25")
+	w.expect("select detail from customers_refused")
+	w.catchUp("test/typed/testdata/every.hcl")
+	w.expect("select id, place from every_protobuf order by 1", "0|", `7|{"city": "Köln"}`)
+}
+
 func everyType(w *world) {
 	w.produce("every_avro", "every_protobuf", "every_json")
 	w.catchUp("test/typed/testdata/every.hcl")
@@ -123,8 +132,11 @@ func missingSchemas(w *world) {
 		w.t.Log(err)
 		return errors.Is(err, registry.ErrNotFound)
 	}
-	if ctx := w.t.Context(); !notFound(client.ByID(ctx, 9999)) || !notFound(client.BySubject(ctx, "gone", 0)) ||
-		!notFound(client.BySubject(ctx, "payments-value", 9)) || notFound(astray.ByID(ctx, 1)) {
+	if ctx := w.t.Context(); !notFound(client.ByID(ctx, registry.ID{Number: 9999})) || !notFound(client.BySubject(ctx, "gone", 0)) ||
+		!notFound(client.BySubject(ctx, "payments-value", 9)) || notFound(astray.ByID(ctx, registry.ID{Number: 1})) {
 		w.t.Error("the last answer was misjudged")
+	}
+	if guid := (registry.ID{GUID: [16]byte{1}}); !notFound(client.ByID(w.t.Context(), guid)) || notFound(astray.ByID(w.t.Context(), guid)) {
+		w.t.Error("the answer for a GUID was misjudged")
 	}
 }

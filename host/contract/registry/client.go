@@ -68,16 +68,6 @@ func title(r spec.Registry) string {
 	return fmt.Sprintf("registry %q", r.Name)
 }
 
-// ByID returns the schema that a record names.
-func (c *Client) ByID(ctx context.Context, id int) (*Schema, error) {
-	var s *Schema
-	found, err := c.api.SchemaByID(ctx, id)
-	if err == nil {
-		s, err = c.complete(ctx, sr.SubjectSchema{Schema: found})
-	}
-	return s, c.explain(fmt.Sprintf("schema %d", id), err)
-}
-
 // BySubject returns a version of a subject, or the latest for zero.
 func (c *Client) BySubject(ctx context.Context, subject string, version int) (*Schema, error) {
 	var s *Schema

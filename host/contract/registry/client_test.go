@@ -33,7 +33,7 @@ func ask(t *testing.T, r spec.Registry, via http.RoundTripper) (*Schema, error) 
 	if err != nil {
 		return nil, err
 	}
-	return c.ByID(t.Context(), 1)
+	return c.ByID(t.Context(), ID{Number: 1})
 }
 
 func TestReferencesComeOnceAndInOrder(t *testing.T) {

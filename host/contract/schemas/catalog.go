@@ -26,9 +26,9 @@ type catalog struct {
 	client *registry.Client
 
 	mu      sync.Mutex
-	entries map[int]entry
+	entries map[registry.ID]entry
 	// order has the ids, oldest first.
-	order []int
+	order []registry.ID
 	bytes int
 }
 
@@ -50,14 +50,14 @@ func (e entry) size() int {
 // unknownID is the error that Fetch resolves.
 type unknownID struct {
 	in *catalog
-	id int
+	id registry.ID
 }
 
-func (u unknownID) Error() string { return fmt.Sprintf("schema %d has not been fetched yet", u.id) }
+func (u unknownID) Error() string { return fmt.Sprintf("schema %s has not been fetched yet", u.id) }
 func (u unknownID) Unwrap() error { return value.ErrPending }
 
 // lookup does no I/O.
-func (c *catalog) lookup(id int) (*schema, error) {
+func (c *catalog) lookup(id registry.ID) (*schema, error) {
 	if e := c.get(id); e.schema != nil || time.Now().Before(e.expires) {
 		return e.schema, e.verdict
 	}
@@ -65,7 +65,7 @@ func (c *catalog) lookup(id int) (*schema, error) {
 }
 
 // fetch returns nil if lookup has an answer now.
-func (c *catalog) fetch(ctx context.Context, id int) error {
+func (c *catalog) fetch(ctx context.Context, id registry.ID) error {
 	if _, err := c.lookup(id); !errors.Is(err, value.ErrPending) {
 		return nil
 	}
@@ -82,12 +82,12 @@ func (c *catalog) fetch(ctx context.Context, id int) error {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	default:
-		c.put(id, entry{verdict: fmt.Errorf("schema %d is invalid: %w", id, err), expires: time.Now().Add(verdictLife)})
+		c.put(id, entry{verdict: fmt.Errorf("schema %s is invalid: %w", id, err), expires: time.Now().Add(verdictLife)})
 	}
 	return nil
 }
 
-func (c *catalog) missing(id int, answer error) error {
+func (c *catalog) missing(id registry.ID, answer error) error {
 	since := c.get(id).missingSince
 	if since.IsZero() {
 		since = time.Now()
@@ -100,13 +100,13 @@ func (c *catalog) missing(id int, answer error) error {
 	return nil
 }
 
-func (c *catalog) get(id int) entry {
+func (c *catalog) get(id registry.ID) entry {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.entries[id]
 }
 
-func (c *catalog) put(id int, e entry) {
+func (c *catalog) put(id registry.ID, e entry) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch old, ok := c.entries[id]; {

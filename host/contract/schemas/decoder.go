@@ -1,8 +1,6 @@
 package schemas
 
 import (
-	"encoding/binary"
-	"errors"
 	"fmt"
 
 	"github.com/twg-io/twg/host/contract/protobuf"
@@ -10,19 +8,10 @@ import (
 	"github.com/twg-io/twg/host/contract/value"
 )
 
-const (
-	// headerBytes are a zero and a schema id.
-	headerBytes = 5
-	// keptWriters bounds the schemas that one decoder keeps ready.
-	keptWriters = 256
-)
-
-var errNoHeader = errors.New(`it does not begin with a zero byte and a schema id; if one version of the schema wrote all records without those, set framing = "none". Ids in headers are not supported`)
-
 // reading says how the records of a contract are decoded. It does not change.
 type reading struct {
-	format spec.Format
-	framed bool
+	format               spec.Format
+	framed, readsHeaders bool
 	// catalog is nil without a registry.
 	catalog    *catalog
 	value, key expected
@@ -34,27 +23,15 @@ type expected struct {
 	message string
 }
 
-func (r *reading) newDecoder() value.Decoder {
-	return &decoder{reading: r, writers: map[writerKey]*schema{}}
+func (r *reading) newDecoder(header value.Header) value.Decoder {
+	return &decoder{reading: r, header: header, writers: map[writerKey]*schema{}}
 }
 
 type decoder struct {
 	*reading
+	header   value.Header
 	writers  map[writerKey]*schema
 	protobuf protobuf.Decoder
-}
-
-type writerKey struct {
-	id     int
-	reader *schema
-}
-
-// unframe returns all of b if it has no header.
-func unframe(b []byte) (id int, body []byte, framed bool) {
-	if len(b) < headerBytes || b[0] != 0 || b[1] >= 0x80 {
-		return 0, b, false
-	}
-	return int(binary.BigEndian.Uint32(b[1:])), b[headerBytes:], true
 }
 
 func (d *decoder) Value(t *value.Tree, b []byte) error {
@@ -62,84 +39,59 @@ func (d *decoder) Value(t *value.Tree, b []byte) error {
 		_, body, _ := unframe(b)
 		return t.JSON(body)
 	}
-	writer, body, err := d.writer(b, d.value.schema)
+	w, found, err := d.byHeader(t, b, &valueHeaders, d.value.schema)
+	if !found {
+		w, err = d.byPrefix(b, d.value.schema)
+	}
 	if err != nil {
 		return err
 	}
-	if writer.format != d.format {
-		return fmt.Errorf("%w: its format is %s", value.ErrOtherKind, writer.format)
+	if w.format != d.format {
+		return fmt.Errorf("%w: its format is %s", value.ErrOtherKind, w.format)
 	}
-	return d.decode(t, writer, d.value.message, body)
+	return d.decode(t, w, d.value.message)
 }
 
 func (d *decoder) Key(t *value.Tree, b []byte) error {
-	id, body, _ := unframe(b)
-	switch {
-	case d.key.schema != nil:
-	case !d.framed || id == 0: // no schema has that id, but a small binary integer begins so
+	w, found, err := d.byHeader(t, b, &keyHeaders, d.key.schema)
+	switch id, body, _ := unframe(b); {
+	case found:
+	case d.key.schema == nil && (!d.framed || id.Number == 0): // no schema has that id, but a small binary integer begins so
 		t.PlainKey(b)
 		return nil
-	case d.catalog == nil && d.format == spec.JSON:
+	case d.framed && d.catalog == nil && d.format == spec.JSON:
 		return t.JSON(body)
-	case d.catalog == nil:
-		return errors.New("the key has a schema of its own; set key_schema_file")
+	default:
+		w, err = d.byPrefix(b, d.key.schema)
 	}
-	writer, body, err := d.writer(b, d.key.schema)
 	if err != nil {
 		return err
 	}
-	return d.decode(t, writer, d.key.message, body)
+	return d.decode(t, w, d.key.message)
 }
 
-// writer returns the schema that decodes b, and b without its header.
-func (d *decoder) writer(b []byte, reader *schema) (*schema, []byte, error) {
-	id, body, framed := unframe(b)
-	switch {
-	case !d.framed:
-		return reader, b, nil
-	case !framed:
-		return nil, nil, errNoHeader
-	case d.catalog == nil:
-		return reader, body, nil
-	}
-	writer, err := d.registered(writerKey{id, reader})
-	return writer, body, err
-}
-
-func (d *decoder) registered(k writerKey) (*schema, error) {
-	if s := d.writers[k]; s != nil {
-		return s, nil
-	}
-	s, err := d.catalog.lookup(k.id)
-	if err != nil {
-		return nil, err
-	}
-	if len(d.writers) == keptWriters {
-		clear(d.writers)
-	}
-	d.writers[k] = s.as(k.reader)
-	return d.writers[k], nil
-}
-
-func (d *decoder) decode(t *value.Tree, s *schema, message string, b []byte) error {
-	switch s.format {
+func (d *decoder) decode(t *value.Tree, w written, message string) error {
+	switch w.format {
 	case spec.Avro:
-		if err := identify(t, s.avro.Name(b), message); err != nil {
+		if err := identify(t, w.avro.Name(w.body), message); err != nil {
 			return err
 		}
-		return s.avro.Decode(t, b)
+		return w.avro.Decode(t, w.body)
 	case spec.Protobuf:
-		return d.decodeProtobuf(t, s.protobuf, message, b)
+		return d.decodeProtobuf(t, w, message)
 	}
-	return t.JSON(b)
+	return t.JSON(w.body)
 }
 
-func (d *decoder) decodeProtobuf(t *value.Tree, file *protobuf.File, message string, b []byte) (err error) {
+func (d *decoder) decodeProtobuf(t *value.Tree, w written, message string) (err error) {
 	var m *protobuf.Message
-	if d.framed {
-		m, b, err = file.Indexed(b)
-	} else {
-		m, err = file.Select(message)
+	switch {
+	case w.indexes != nil:
+		m, _, err = w.protobuf.Indexed(w.indexes)
+	case d.framed:
+		m, w.body, err = w.protobuf.Indexed(w.body)
+	default:
+		m, err = w.protobuf.Select(message)
 	}
 	if err == nil {
 		err = identify(t, m.Name, message)
@@ -147,7 +99,7 @@ func (d *decoder) decodeProtobuf(t *value.Tree, file *protobuf.File, message str
 	if err != nil {
 		return err
 	}
-	return d.protobuf.Decode(t, m, b)
+	return d.protobuf.Decode(t, m, w.body)
 }
 
 func identify(t *value.Tree, name, wanted string) error {

@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/twg-io/twg/host/contract/registry"
 	"github.com/twg-io/twg/host/contract/spec"
 	"github.com/twg-io/twg/sdk"
 )
@@ -98,12 +99,12 @@ func TestOnlyAPinNeedsTheRegistryAtStart(t *testing.T) {
 
 func TestTheCatalogForgetsTheOldest(t *testing.T) {
 	const room = catalogBytes / entryBytes
-	c := catalog{entries: map[int]entry{}}
+	c := catalog{entries: map[registry.ID]entry{}}
 	for id := range room + 10 {
-		c.put(id, entry{})
-		c.put(id, entry{})
+		c.put(registry.ID{Number: id}, entry{})
+		c.put(registry.ID{Number: id}, entry{})
 	}
-	if len(c.entries) != room || c.order[0] != 10 {
+	if len(c.entries) != room || c.order[0].Number != 10 {
 		t.Fatal(len(c.entries), c.order[0])
 	}
 }

@@ -94,7 +94,7 @@ func (l *loader) prepare(ctx context.Context, c *spec.Contract) (contract.Option
 	if err := checkSettings(c); err != nil || c.Schema == (spec.Schema{}) {
 		return contract.Options{}, err
 	}
-	r := &reading{format: c.Format, framed: isFramed(c.Schema)}
+	r := &reading{format: c.Format, framed: isFramed(c.Schema), readsHeaders: readsHeaders(c)}
 	r.value.message, r.key.message = c.Schema.Message, c.Schema.KeyMessage
 	for _, step := range []func(context.Context, *spec.Contract, *reading) error{readFiles, l.connect, l.pin} {
 		if err := step(ctx, c, r); err != nil {
@@ -118,7 +118,7 @@ func (l *loader) connect(_ context.Context, c *spec.Contract, r *reading) error 
 		if err != nil {
 			return problem(c, "registry", "Unusable registry", err.Error())
 		}
-		l.catalogs[*settings] = &catalog{client: client, entries: map[int]entry{}}
+		l.catalogs[*settings] = &catalog{client: client, entries: map[registry.ID]entry{}}
 	}
 	r.catalog = l.catalogs[*settings]
 	return nil

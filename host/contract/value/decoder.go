@@ -13,6 +13,9 @@ type Decoder interface {
 	Key(t *Tree, b []byte) error
 }
 
+// Header returns the last header of that name in the record being decoded, or nil.
+type Header func(name string) []byte
+
 // The limits of one record.
 const (
 	MaxDepth  = 1000

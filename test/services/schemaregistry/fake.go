@@ -28,6 +28,9 @@ type Reference struct {
 // Fake is a handler for a server, and a transport that needs none. It checks no
 // schema. Its zero value is empty and ready.
 type Fake struct {
+	// NoGUIDs makes it a registry that has no route for them.
+	NoGUIDs bool
+
 	mu       sync.Mutex
 	schemas  []Schema
 	subjects map[string][]int
@@ -89,6 +92,9 @@ func (f *Fake) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	mux := http.NewServeMux()
 	mux.Handle("GET /schemas/ids/{id}", route(f.byID))
+	if !f.NoGUIDs {
+		mux.Handle("GET /schemas/guids/{guid}", route(f.byGUID))
+	}
 	mux.Handle("GET /subjects/{subject}/versions/{version}", route(f.byVersion))
 	mux.Handle("POST /subjects/{subject}/versions", route(f.post))
 	mux.Handle("POST /subjects/{subject}", route(f.post))
@@ -142,8 +148,9 @@ func (f *Fake) version(subject string, version int) any {
 		Subject string `json:"subject"`
 		Version int    `json:"version"`
 		ID      int    `json:"id"`
+		GUID    string `json:"guid"`
 		Schema
-	}{subject, version, ids[version-1], f.schemas[ids[version-1]-1]}
+	}{subject, version, ids[version-1], guidText(ids[version-1]), f.schemas[ids[version-1]-1]}
 }
 
 // post registers a schema, also where a serializer only asks for its version.

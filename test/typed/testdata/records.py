@@ -1,7 +1,7 @@
 """Encodes records with other people's libraries.
 
 Each line of input names a function of this file and a registry's URL. The answer
-is a line of JSON: what the function yields, as topic, key and value.
+is a line of JSON: what the function yields, as topic, key, value and perhaps headers.
 """
 
 import base64
@@ -13,7 +13,7 @@ from datetime import date, datetime, time, timezone
 from decimal import Decimal
 from uuid import UUID
 
-from confluent_kafka.schema_registry import Schema, SchemaReference, SchemaRegistryClient
+from confluent_kafka.schema_registry import Schema, SchemaReference, SchemaRegistryClient, header_schema_id_serializer
 from confluent_kafka.schema_registry.avro import AvroSerializer
 from confluent_kafka.schema_registry.json_schema import JSONSerializer
 from confluent_kafka.schema_registry.protobuf import ProtobufSerializer
@@ -30,6 +30,7 @@ with tempfile.TemporaryDirectory() as out:
 
 LANDING = datetime(1969, 7, 20, 20, 17, 40, 123000, timezone.utc)
 BEYOND_FLOAT = 2**53 + 1
+IN_HEADERS = {"schema.id.serializer": header_schema_id_serializer}
 
 
 def record(name, /, *more, **fields):
@@ -44,9 +45,9 @@ def connect(on, name):
     return {"type": on, "connect.version": 1, "connect.name": "io.debezium." + name}
 
 
-def avro(registry, topic, schema, datum, part="value", references=()):
-    serializer = AvroSerializer(registry, Schema(json.dumps(schema), "AVRO", list(references)))
-    return serializer(datum, SerializationContext(topic, part))
+def avro(registry, topic, schema, datum, part="value", references=(), headers=None):
+    serializer = AvroSerializer(registry, Schema(json.dumps(schema), "AVRO", list(references)), conf={} if headers is None else IN_HEADERS)
+    return serializer(datum, SerializationContext(topic, part, headers))
 
 
 MONEY = logical("bytes", "decimal", precision=38, scale=2)
@@ -83,7 +84,7 @@ def readings(_):
     yield "readings", b"cellar", b"\x0a\x7fcut short"
 
 
-def changes(registry):
+def changes(registry, in_headers=False):
     """Has the shape that Debezium documents for PostgreSQL."""
     topic = "shop.public.customers"
     row = record("Value", id="int", notes="string", balance=MONEY, born=["null", connect("int", "time.Date")],
@@ -102,8 +103,13 @@ def changes(registry):
         (2, "d", customer(2, "", "0.00"), None),
         (3, None, None, None),
     ]:
-        key = avro(registry, topic, record(topic + ".Key", id="int"), {"id": id}, "key")
-        yield topic, key, op and avro(registry, topic, envelope, dict(before=before, after=after, source={"lsn": 1}, op=op))
+        headers = [] if in_headers else None
+        key = avro(registry, topic, record(topic + ".Key", id="int"), {"id": id}, "key", headers=headers)
+        yield topic, key, op and avro(registry, topic, envelope, dict(before=before, after=after, source={"lsn": 1}, op=op), headers=headers), headers
+
+
+def changes_with_headers(registry):
+    return changes(registry, in_headers=True)
 
 
 def every_avro(registry):
@@ -140,13 +146,23 @@ def every_protobuf(registry):
     yield "every_protobuf", None, value[:5] + b"\1\1" + value[7:]  # as this client wrote it up to version 1.7
 
 
+def every_protobuf_with_headers(registry):
+    for message in Every(id=7, place={"city": "Köln"}), Every():
+        context = SerializationContext("every_protobuf", "value", [])
+        yield "every_protobuf", None, ProtobufSerializer(Every, registry, IN_HEADERS)(message, context), context.headers
+
+
 def every_json(registry):
     properties = {"id": {"type": "integer"}, "at": {"type": "string", "format": "date-time"}}
     serializer = JSONSerializer(json.dumps({"title": "Every", "type": "object", "properties": properties}), registry)
     yield "every_json", None, serializer({"id": BEYOND_FLOAT, "at": LANDING.isoformat()}, SerializationContext("every_json", "value"))
 
 
+def for_go(topic, key, value, headers=None):
+    return dict(Topic=topic, Key=key, Value=value, Headers=[dict(Key=k, Value=v) for k, v in headers or ()])
+
+
 for line in sys.stdin:
     function, url = line.split()
-    records = [dict(Topic=t, Key=k, Value=v) for t, k, v in globals()[function](SchemaRegistryClient({"url": url}))]
+    records = [for_go(*r) for r in globals()[function](SchemaRegistryClient({"url": url}))]
     print(json.dumps(records, default=lambda b: base64.b64encode(b).decode()), flush=True)
