@@ -66,13 +66,17 @@ func (l Length) Next(b []byte) ([]byte, int, error) {
 	if len(b) < lengthBytes {
 		return nil, 0, nil
 	}
-	size := int64(binary.BigEndian.Uint32(b))
+	return counted(b, lengthBytes, int64(binary.BigEndian.Uint32(b)), l.Most)
+}
+
+// counted takes the record that follows its length.
+func counted(b []byte, from int, size int64, most int) ([]byte, int, error) {
 	switch {
-	case size > int64(l.Most):
-		return nil, 0, &TooLargeError{Bytes: size, Most: l.Most}
-	case int64(len(b)-lengthBytes) < size:
+	case size > int64(most):
+		return nil, 0, &TooLargeError{Bytes: size, Most: most}
+	case int64(len(b)-from) < size:
 		return nil, 0, nil
 	}
-	n := lengthBytes + int(size)
-	return b[lengthBytes:n:n], n, nil
+	n := from + int(size)
+	return b[from:n:n], n, nil
 }

@@ -48,6 +48,9 @@ func TestDecoders(t *testing.T) {
 		{"a line without end", Lines{Most: 5}, "123456", nil, "123456", 6},
 		{"length", Length{5}, string(framed("a", "", "\n\x00", "12345")) + "\x00", []string{"a", "", "\n\x00", "12345"}, "\x00", 0},
 		{"a length too large", Length{5}, string(framed("a", "123456")), []string{"a"}, string(framed("123456")), 6},
+		{"syslog", Syslog{12}, "6 <1>a\nb<2>c\n12 <3>4567890123 <", []string{"<1>a\nb", "<2>c", "<3>456789012"}, "3 <", 0},
+		{"syslog lines with numbers", Syslog{14}, "3 abcd\n7\n7 \n0 <\n12345678901 <\n", []string{"3 abcd", "7", "7 ", "0 <", "12345678901 <"}, "", 0},
+		{"a count beside the limit", Syslog{1}, "1 <2 <1", []string{"<"}, "2 <1", 2},
 		{"the largest length", Length{5}, "\xff\xff\xff\xff", nil, "\xff\xff\xff\xff", 1<<32 - 1},
 	} {
 		for _, step := range []int{1, 2, 3, 100} {
@@ -65,6 +68,7 @@ func TestDecoders(t *testing.T) {
 func fuzz(f *testing.F, d Decoder, most int) {
 	f.Add([]byte("a\nb\n\n"), 1)
 	f.Add(framed("a", "bc"), 3)
+	f.Add([]byte("4 <1>a<2>b\n"), 2)
 	f.Fuzz(func(t *testing.T, b []byte, step int) {
 		got, rest, err := all(d, b, max(1, step&15))
 		again, restAgain, errAgain := all(d, b, len(b)+1)
@@ -86,3 +90,4 @@ func fuzz(f *testing.F, d Decoder, most int) {
 
 func FuzzLines(f *testing.F)  { fuzz(f, Lines{Most: 16}, 16) }
 func FuzzLength(f *testing.F) { fuzz(f, Length{16}, 16) }
+func FuzzSyslog(f *testing.F) { fuzz(f, Syslog{16}, 16) }

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/twg-io/twg/plugins/socket-source/framing"
 	"github.com/twg-io/twg/sdk/frame"
 )
 
@@ -85,7 +86,10 @@ func (p *peer) ended(err error) error {
 var errDropped = errors.New("bytes are dropped")
 
 func (p *peer) framingHint() string {
-	if p.set.Framing == "lines" && bytes.IndexByte(p.buf[p.lo:p.hi], 0) > 0 {
+	switch rest := p.buf[p.lo:p.hi]; {
+	case p.set.Framing != "syslog" && framing.IsCounted(rest):
+		return `. For syslog's octet counting, set framing = "syslog"`
+	case p.set.Framing != "length" && p.set.Framing != "nul" && bytes.IndexByte(rest, 0) > 0:
 		return `. If it ends its records with a zero byte, set framing = "nul"`
 	}
 	return ""

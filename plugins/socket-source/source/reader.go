@@ -60,7 +60,10 @@ func open(set *Settings, log *slog.Logger, ev sdk.Events) (*reader, error) {
 }
 
 func decoderOf(set *Settings) framing.Decoder {
-	if set.Framing == "length" {
+	switch set.Framing {
+	case "syslog":
+		return framing.Syslog{Most: int(set.MaxFrameBytes)}
+	case "length":
 		return framing.Length{Most: int(set.MaxFrameBytes)}
 	}
 	return framing.Lines{Most: int(set.MaxFrameBytes), NUL: set.Framing == "nul"}

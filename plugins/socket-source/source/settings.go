@@ -16,7 +16,7 @@ type Settings struct {
 	Cluster string `twg:"cluster,required" validate:"min=1" doc:"a name for where the records come from; it is part of the stream and of every record id, so it must never change"`
 	Stream  string `twg:"stream,required" validate:"min=1,max=200" doc:"the stream's name, which is its topic; visible characters, no spaces"`
 	Listen  string `twg:"listen,required" validate:"min=1" doc:"where to listen: host:port, or unix: and a path"`
-	Framing string `twg:"framing" default:"lines" validate:"oneof=lines|nul|length" doc:"how records are delimited. lines: by a newline; nul: by a zero byte; length: by a four-byte big-endian length prefix"`
+	Framing string `twg:"framing" default:"lines" validate:"oneof=lines|nul|length|syslog" doc:"how records are delimited. lines: by a newline; nul: by a zero byte; length: by a four-byte big-endian length prefix; syslog: by octet counting or a newline"`
 	Resume  bool   `twg:"resume" default:"false" doc:"the peer keeps what it has sent and answers RESUME, so that nothing is lost; false: a crash loses the records in flight"`
 
 	AllowRemote bool   `twg:"allow_remote" default:"false" doc:"listen on an address that other machines can reach"`

@@ -45,16 +45,3 @@ func TestClosingLogsWhatWasHeldBack(t *testing.T) {
 		}
 	})
 }
-
-func TestRecordsThatEndWithAZeroByte(t *testing.T) {
-	send := func(framing string) *host {
-		address := freeAddress(t)
-		h := newHost(t).open(`"listen":%q,"framing":%q`, address, framing)
-		c := dial(t, "tcp", address)
-		c.send("a\nb\x00c\x00")
-		c.Close()
-		return h
-	}
-	send("nul").await("a\nb", "c")
-	send("lines").awaitLog("4 bytes are dropped. If it ends its records with a zero byte")
-}

@@ -1,0 +1,42 @@
+package framing
+
+import "strconv"
+
+// Syslog takes both framings of RFC 6587, record by record: a decimal length, a space
+// and that many bytes, or else a line.
+type Syslog struct{ Most int }
+
+// countDigits is the most that a length has.
+const countDigits = 10
+
+// Next implements Decoder.
+func (s Syslog) Next(b []byte) ([]byte, int, error) {
+	from, undecided := behindCount(b)
+	switch {
+	case undecided:
+		return nil, 0, nil
+	case from == 0:
+		return Lines{Most: s.Most}.Next(b)
+	}
+	size, _ := strconv.ParseInt(string(b[:from-1]), 10, 64) // only digits, and few
+	return counted(b, from, size, s.Most)
+}
+
+// IsCounted reports whether b begins with a syslog message behind its length.
+func IsCounted(b []byte) bool {
+	from, _ := behindCount(b)
+	return from > 0
+}
+
+// behindCount is 0 if there is no length. A message's "<" tells one from a line that begins with a number.
+func behindCount(b []byte) (from int, undecided bool) {
+	n := 0
+	for n < min(len(b), countDigits) && '0' <= b[n] && b[n] <= '9' && b[0] != '0' {
+		n++
+	}
+	next := string(b[n:min(n+2, len(b))])
+	if n > 0 && next == " <" {
+		return n + 1, false
+	}
+	return 0, n > 0 && (next == "" || next == " ")
+}

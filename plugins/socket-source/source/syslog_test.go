@@ -1,0 +1,23 @@
+package source
+
+import "testing"
+
+func sendFramed(t *testing.T, framing, text string) *host {
+	address := freeAddress(t)
+	h := newHost(t).open(`"listen":%q,"framing":%q`, address, framing)
+	c := dial(t, "tcp", address)
+	c.send(text)
+	c.Close()
+	return h
+}
+
+func TestRecordsThatEndWithAZeroByte(t *testing.T) {
+	const text = "a\nb\x00c\x00"
+	sendFramed(t, "nul", text).await("a\nb", "c")
+	sendFramed(t, "lines", text).awaitLog("4 bytes are dropped. If it ends its records with a zero byte")
+}
+
+func TestCountedSyslogMessages(t *testing.T) {
+	sendFramed(t, "syslog", "6 <1>a\nb<2>c\n").await("<1>a\nb", "<2>c")
+	sendFramed(t, "lines", "4 <1>a").awaitLog("6 bytes are dropped. For syslog's octet counting")
+}
