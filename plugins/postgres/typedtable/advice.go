@@ -26,16 +26,9 @@ func (t *target) wrongType(c *column, values, want string) string {
 }
 
 func (t *target) adviseType(c *column, problem, want string) string {
-	converted := quote(c.name) + "::text::" + want
-	switch want {
-	case "bytea": // a cast would take backslashes for escapes
-		converted, problem = "convert_to("+quote(c.name)+"::text, 'UTF8')", problem+" (for base64, write decode and 'base64' for convert_to and 'UTF8')"
-	case "timestamptz", "timestamp":
-		if c.typ.Category == "N" {
-			converted, problem = "timestamptz 'epoch' + ("+quote(c.name)+"::text::numeric || ' seconds')::interval", problem+" (if its numbers count milliseconds or microseconds, write that for seconds)"
-		}
-	case "jsonb":
-		converted = "to_jsonb(" + quote(c.name) + ")"
+	converted, remark := conversion(c, want)
+	if problem += remark; c.hasDefault {
+		problem += " (if the server cannot cast its default, begin with " + t.alterSQL(c, "drop default") + ")"
 	}
 	sql := t.alterSQL(c, "type "+want+" using "+converted)
 	if slices.Contains([]string{"timestamptz", "timestamp", "date", "time"}, want) { // the cast depends on the session's zone
@@ -43,6 +36,22 @@ func (t *target) adviseType(c *column, problem, want string) string {
 		sql = "begin; set local timezone = 'UTC'; " + sql + " commit;"
 	}
 	return advice(c, problem, sql)
+}
+
+// conversion is an expression for the column's values in another type, and what it assumes.
+func conversion(c *column, want string) (sql, remark string) {
+	switch text, number := quote(c.name)+"::text", c.typ.Category == "N"; {
+	case want == "bytea": // a cast would take backslashes for escapes
+		return "convert_to(" + text + ", 'UTF8')", " (for base64, write decode and 'base64' for convert_to and 'UTF8')"
+	case want == "jsonb":
+		return "to_jsonb(" + quote(c.name) + ")", ""
+	case number && (want == "timestamptz" || want == "timestamp"):
+		return "timestamptz 'epoch' + (" + text + "::numeric || ' seconds')::interval", " (if its numbers count milliseconds or microseconds, write that for seconds)"
+	case number && want == "date":
+		return fmt.Sprintf("case when length(%[1]s) >= 8 then %[1]s::date else date 'epoch' + %[1]s::integer end", text), " (this takes eight digits for year, month and day, and fewer for days since 1970)"
+	default:
+		return text + "::" + want, ""
+	}
 }
 
 // mismatch is a warning, or empty. It concerns columns that hold the contract's values,
