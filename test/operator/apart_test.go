@@ -30,19 +30,65 @@ func TestASocketStillUpdatesARenamedTable(t *testing.T) {
 	w.wantAnswer("select amount || ' at ' || _twg_position from o", "8 at 3")
 }
 
-func TestATableThatWasLoadedFromAnOlderCopySaysHowToRefillIt(t *testing.T) {
+const setBack = "create table backup as select * from raw where position = 0; truncate raw; insert into raw table backup"
+
+func (w *world) followAdvice(said string, n int) {
+	w.sql(strings.ReplaceAll(regexp.MustCompile(`run: ([^;]*);`).FindAllStringSubmatch(said, -1)[n][1], `\"`, `"`))
+}
+
+func (w *world) sqlAt(sink int, sql string) {
+	_, err := w.sinks[sink].conn.Exec(w.t.Context(), sql)
+	w.must(err)
+}
+
+func TestAGateThatWasLoadedFromAnOlderCopyIsRefused(t *testing.T) {
+	for advice, want := range map[int]string{0: "a b", 1: "a"} {
+		t.Run(want, func(t *testing.T) {
+			w := newWorld(t, from(topic, table))
+			w.source.add("a", "b")
+			w.sh(catchUp, 0)
+			w.sql(setBack)
+			w.sh(catchUp, 1, "older backup")
+			w.followAdvice(w.sh(catchUp, 1, "older backup"), advice)
+			w.sh(catchUp, 0)
+			w.sql("vacuum full raw")
+			w.sh(catchUp, 0)
+			w.want(want)
+		})
+	}
+}
+
+func TestAPruneSparesWhatARestoredSecondaryLacks(t *testing.T) {
+	w := newWorld(t, from(topic, table, table))
+	w.source.add("a", "b")
+	w.sh(catchUp, 0)
+	w.sqlAt(1, setBack)
+	w.sh("twg raw prune p.hcl --below 2", 0, "ALARM")
+	w.sh(catchUp, 0)
+	w.want("a b")
+}
+
+func TestARewriteThatCannotBeJudgedSaysHowToRefill(t *testing.T) {
 	for name, i := range map[string]int{"gate": 0, "secondary": 1} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, from(topic, table, table))
 			w.source.add("a", "b")
 			w.sh(catchUp, 0)
-			_, err := w.sinks[i].conn.Exec(t.Context(), "create table backup as select * from raw where position = 0; truncate raw; insert into raw table backup")
-			w.must(err)
-			said := w.sh(catchUp, 0, "was rewritten")
-			w.sql(strings.ReplaceAll(regexp.MustCompile(`run: ([^;]*);`).FindStringSubmatch(said)[1], `\"`, `"`))
+			w.sqlAt(i, setBack+"; delete from floors where lane = 'last row'") // which older versions did not write
+			w.followAdvice(w.sh(catchUp, 0, "was rewritten"), 0)
 			w.sh(catchUp, 0)
 			w.want("a b")
 		})
+	}
+}
+
+func TestAVacuumCausesNoWarning(t *testing.T) {
+	w := newWorld(t, from(topic, table))
+	w.source.add("a")
+	w.sh(catchUp, 0)
+	w.sql("vacuum full raw")
+	if said := w.sh(catchUp, 0); strings.Contains(said, "was rewritten") {
+		t.Error(said)
 	}
 }
 

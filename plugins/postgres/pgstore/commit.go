@@ -41,17 +41,18 @@ func (st *Store) Commit(ctx context.Context, conn *pgx.Conn, changes []*Change) 
 	if st.table.Typed {
 		st.queueSole(b, changes)
 	}
-	changes = slices.DeleteFunc(changes, func(c *Change) bool {
+	gated := slices.DeleteFunc(slices.Clone(changes), func(c *Change) bool {
 		if c.State.Own {
 			st.queueOwn(b, c)
 		}
 		return c.State.Own
 	})
-	for _, c := range changes {
+	for _, c := range gated {
 		c.plan()
 		st.queue(b, c)
 	}
-	st.queueCheck(b, changes)
+	st.queueCheck(b, gated)
+	st.queueWitness(b, changes)
 	b.Queue(unkeyed) // deferred triggers are the user's
 	b.Queue("commit")
 	return st.send(ctx, conn, b)

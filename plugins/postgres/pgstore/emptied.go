@@ -14,16 +14,26 @@ import (
 // meant to be gone. The next check of the target replaces it.
 const emptiedOnPurpose = -1
 
-// replaced refuses a table that does not hold what coverage says, and names the
-// ways out.
-func (st *Store) replaced(empty bool) error {
-	name := Literal(st.target)
-	what := "is another table than the one that coverage was kept for (it was dropped and made again, or restored from a dump)"
-	goOn := fmt.Sprintf("If it does hold what coverage says, run: delete from %s where target = %s;", st.t.targets, name)
-	if empty {
-		what = "is empty"
-		goOn = fmt.Sprintf("To go on without the old rows, run: insert into %s values (%s, 0, %d) on conflict (target) do update set file = excluded.file;", st.t.targets, name, emptiedOnPurpose)
-	}
+func (st *Store) errEmpty() error {
+	return st.refusal("is empty", fmt.Sprintf("To go on without the old rows, run: insert into %s values (%s, 0, %d) on conflict (target) do update set file = excluded.file;",
+		st.t.targets, Literal(st.target), emptiedOnPurpose))
+}
+
+func (st *Store) errAnother() error {
+	return st.refusal("is another table than the one that coverage was kept for (it was dropped and made again, or restored from a dump)",
+		"If it does hold what coverage says, run: "+st.vouchSQL())
+}
+
+func (st *Store) errSetBack() error {
+	return st.refusal("was rewritten and lacks one of its latest rows, as after loading an older backup", "If you deleted rows on purpose, run: "+st.vouchSQL())
+}
+
+func (st *Store) vouchSQL() string {
+	return fmt.Sprintf("delete from %s where target = %s;", st.t.targets, Literal(st.target))
+}
+
+// refusal is for a table that does not hold what coverage says, and names the ways out.
+func (st *Store) refusal(what, goOn string) error {
 	return sdk.Errorf(sdk.KindFatal, "", "table %s %s, so that what it held would be skipped. Restore it if that was an accident, from one backup with schema %s and all tables whose positions that keeps. %s %s",
 		st.target, what, st.t.schema, st.adviseRereading(), goOn)
 }
@@ -33,19 +43,12 @@ func (st *Store) adviseRereading() string {
 		st.t.streams, Literal(st.target), st.t.coverage)
 }
 
-// warnOfRewrite cannot tell maintenance from a loss, since a position need not have a row.
-// A partitioned table's file also changes with each new partition.
-func (st *Store) warnOfRewrite(ctx context.Context, tx pgx.Tx, gates bool) error {
-	var partitioned bool
-	if err := tx.QueryRow(ctx, "select relkind = 'p' from pg_class where oid = $1", unprepared, st.table.OID).Scan(&partitioned); err != nil || partitioned {
-		return err
-	}
+func (st *Store) warnOfRewrite(gates bool) {
 	advice := fmt.Sprintf("To have it refilled from raw, run: delete from %s where lane = '' and stream in (select id from %s where target = %s);", st.t.coverage, st.t.streams, Literal(st.target))
 	if gates {
 		advice = st.adviseRereading()
 	}
-	slog.Warn(fmt.Sprintf("table %s was rewritten. After VACUUM FULL or the like, all is well. If it was truncated and loaded from a backup, it lacks the rows since then: stop the hosts. %s", st.target, advice))
-	return nil
+	slog.Warn(fmt.Sprintf("table %s was rewritten. After ALTER TABLE, VACUUM FULL or the like, all is well. If it was truncated and loaded from a backup, it lacks the rows since then: stop the hosts. %s", st.target, advice))
 }
 
 // pruneAll records that every stream was pruned up to its first hole. What was

@@ -41,6 +41,8 @@ type Change struct {
 	State   *State
 	Add     *coverage.Set // held from this transaction on; nil: nothing
 	Cursors []sdk.Cursor
+	// RowsEnd is the position behind a row that a raw table gets, or 0.
+	RowsEnd int64
 
 	ran     coverage.Interval   // State.ran then
 	after   []coverage.Interval // all that is held then

@@ -2,6 +2,7 @@ package pgstore
 
 import (
 	"context"
+	"errors"
 
 	"github.com/jackc/pgx/v5"
 )
@@ -10,41 +11,61 @@ import (
 // was emptied, or dropped and made again, does not hold what the coverage
 // says: positions would be skipped that are nowhere.
 func (st *Store) checkTarget(ctx context.Context, tx pgx.Tx) error {
-	var oid uint32
-	var file int64
-	known := true
-	err := tx.QueryRow(ctx, "select table_oid, file from "+st.t.targets+" where target = $1 for update", unprepared, st.target).Scan(&oid, &file)
+	was := &Target{}
+	err := tx.QueryRow(ctx, "select table_oid, file from "+st.t.targets+" where target = $1 for update", unprepared, st.target).Scan(&was.OID, &was.File)
 	switch {
-	case err == pgx.ErrNoRows:
-		known = false
-	case err != nil:
-		return err
-	case oid == st.table.OID && file == st.table.File:
-		return nil
-	}
-	var holds, empty bool
-	err = tx.QueryRow(ctx, "select exists (select from "+st.t.coverage+" c join "+st.t.streams+" s on s.id = c.stream where s.target = $1 and c.lane = 'raw' and c.reason = '' and c.next_position > s.raw_floor), not exists (select from "+st.table.SQL+")", unprepared, st.target).
-		Scan(&holds, &empty)
-	if err != nil {
+	case errors.Is(err, pgx.ErrNoRows):
+		was = nil
+	case err != nil || was.OID == st.table.OID && was.File == st.table.File:
 		return err
 	}
-	if empty && file == emptiedOnPurpose {
-		if err := st.pruneAll(ctx, tx); err != nil {
-			return err
-		}
-		holds = false
-	}
-	if gone := empty || known && oid != st.table.OID; gone && holds {
-		return st.replaced(empty)
-	} else if gone { // a secondary's: the host sees from what is left that it is to be filled again
-		err = st.forgetOwn(ctx, tx)
-	} else if known {
-		err = st.warnOfRewrite(ctx, tx, holds)
-	}
-	if err != nil {
+	if err := st.checkChanged(ctx, tx, was); err != nil {
 		return err
 	}
 	_, err = tx.Exec(ctx, "insert into "+st.t.targets+" values ($1, $2, $3) on conflict (target) do update set table_oid = excluded.table_oid, file = excluded.file",
 		st.target, st.table.OID, st.table.File)
 	return err
+}
+
+// checkChanged gets nil for a new table, or one that a person has vouched for.
+func (st *Store) checkChanged(ctx context.Context, tx pgx.Tx, was *Target) error {
+	var gates, empty bool
+	err := tx.QueryRow(ctx, "select exists (select from "+st.t.coverage+" c join "+st.t.streams+" s on s.id = c.stream where s.target = $1 and c.lane = 'raw' and c.reason = '' and c.next_position > s.raw_floor), not exists (select from "+st.table.SQL+")", unprepared, st.target).
+		Scan(&gates, &empty)
+	if err == nil && empty && was != nil && was.File == emptiedOnPurpose {
+		gates, err = false, st.pruneAll(ctx, tx)
+	}
+	switch {
+	case err != nil:
+		return err
+	case empty:
+		return st.lostRows(ctx, tx, gates, st.errEmpty())
+	case was == nil:
+		_, err = tx.Exec(ctx, st.t.expand(forgetWitnesses), st.target)
+		return err
+	case was.OID != st.table.OID:
+		return st.lostRows(ctx, tx, gates, st.errAnother())
+	}
+	return st.checkRewritten(ctx, tx, gates)
+}
+
+func (st *Store) checkRewritten(ctx context.Context, tx pgx.Tx, gates bool) error {
+	switch how, err := st.judgeRewrite(ctx, tx); {
+	case err != nil:
+		return err
+	case how == setBack:
+		return st.lostRows(ctx, tx, gates, st.errSetBack())
+	case how == unclear && !st.table.Partitioned: // whose file changes with each new partition
+		st.warnOfRewrite(gates)
+	}
+	return nil
+}
+
+// lostRows refuses a gating table. A secondary forgets what it held, from which the
+// host sees that it is to be filled again.
+func (st *Store) lostRows(ctx context.Context, tx pgx.Tx, gates bool, refusal error) error {
+	if gates {
+		return refusal
+	}
+	return st.forgetOwn(ctx, tx)
 }

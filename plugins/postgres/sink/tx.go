@@ -1,6 +1,8 @@
 package sink
 
 import (
+	"slices"
+
 	"github.com/twg-io/twg/plugins/postgres/copyrow"
 	"github.com/twg-io/twg/plugins/postgres/pgstore"
 	"github.com/twg-io/twg/plugins/postgres/rawtable"
@@ -48,6 +50,7 @@ func (t *tx) add(p *sinkkit.Part, st *pgstore.State) (lost string) {
 	stream := copyrow.NewStream(p.Span.Stream)
 	for _, r := range rows {
 		t.rows = append(t.rows, rawtable.Segment{Batch: p.Batch, Stream: stream, From: r.From, To: r.To})
+		c.RowsEnd = p.Batch.Frame.Position(r.To-1) + 1
 	}
 	for _, i := range held {
 		c.Add.AddHeld(i)
@@ -75,10 +78,24 @@ func (t *tx) list() []*pgstore.Change {
 	for st, c := range t.changes {
 		if refused := t.refused[st]; len(refused) > 0 {
 			c.Add = without(c.Add, refused)
+			c.RowsEnd = t.heldRowsEnd(c)
 		}
 		out = append(out, c)
 	}
 	return out
+}
+
+// heldRowsEnd is the position behind the last row of c that was not refused, or 0.
+func (t *tx) heldRowsEnd(c *pgstore.Change) int64 {
+	for _, seg := range slices.Backward(t.rows) {
+		f := seg.Batch.Frame
+		for i := seg.To - 1; i >= seg.From && f.Stream(f.StreamIndex(i)) == c.State.Stream; i-- {
+			if at := f.Position(i); len(c.Add.Missing(coverage.Interval{From: at, Next: at + 1})) == 0 {
+				return at + 1
+			}
+		}
+	}
+	return 0
 }
 
 func without(s *coverage.Set, refused []sdk.RejectedRow) *coverage.Set {

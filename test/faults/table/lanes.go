@@ -141,7 +141,7 @@ var laneRules = []string{
 			where not exists (select from raw r where r.stream = f.stream and r.from_position <= g.at and r.next_position > g.at)) as at
 			from (select distinct stream from _twg.floors) f)
 		select format('the live floor of partition %s, lane %s, is %s, and raw has its first hole at %s', s."partition", f.lane, f.live_floor, h.at)
-		from _twg.floors f join hole h on h.stream = f.stream join _twg.streams s on s.id = f.stream where f.live_floor > h.at`,
+		from _twg.floors f join hole h on h.stream = f.stream join _twg.streams s on s.id = f.stream where f.live_floor > h.at and f.lane <> 'last row'`,
 }
 
 // Lanes reads, in one snapshot, what the store says of the secondaries, and
