@@ -49,7 +49,7 @@ func TestDecoders(t *testing.T) {
 		{"length", Length{5}, string(framed("a", "", "\n\x00", "12345")) + "\x00", []string{"a", "", "\n\x00", "12345"}, "\x00", 0},
 		{"a length too large", Length{5}, string(framed("a", "123456")), []string{"a"}, string(framed("123456")), 6},
 		{"syslog", Syslog{12}, "6 <1>a\nb<2>c\n12 <3>4567890123 <", []string{"<1>a\nb", "<2>c", "<3>456789012"}, "3 <", 0},
-		{"syslog lines with numbers", Syslog{14}, "3 abcd\n7\n7 \n0 <\n12345678901 <\n", []string{"3 abcd", "7", "7 ", "0 <", "12345678901 <"}, "", 0},
+		{"syslog with other templates", Syslog{14}, "2 {}2026-01\n7\n0 <\n12345678901 <\n", []string{"{}", "2026-01", "7", "0 <", "12345678901 <"}, "", 0},
 		{"a count beside the limit", Syslog{1}, "1 <2 <1", []string{"<"}, "2 <1", 2},
 		{"the largest length", Length{5}, "\xff\xff\xff\xff", nil, "\xff\xff\xff\xff", 1<<32 - 1},
 	} {

@@ -25,18 +25,17 @@ func (s Syslog) Next(b []byte) ([]byte, int, error) {
 // IsCounted reports whether b begins with a syslog message behind its length.
 func IsCounted(b []byte) bool {
 	from, _ := behindCount(b)
-	return from > 0
+	return from > 0 && from < len(b) && b[from] == '<'
 }
 
-// behindCount is 0 if there is no length. A message's "<" tells one from a line that begins with a number.
+// behindCount is 0 if there is no length.
 func behindCount(b []byte) (from int, undecided bool) {
 	n := 0
 	for n < min(len(b), countDigits) && '0' <= b[n] && b[n] <= '9' && b[0] != '0' {
 		n++
 	}
-	next := string(b[n:min(n+2, len(b))])
-	if n > 0 && next == " <" {
+	if n > 0 && n < len(b) && b[n] == ' ' {
 		return n + 1, false
 	}
-	return 0, n > 0 && (next == "" || next == " ")
+	return 0, n > 0 && n == len(b)
 }
