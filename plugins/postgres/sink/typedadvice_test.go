@@ -22,11 +22,11 @@ func TestTypedAdviceTurnsNumbersIntoTimes(t *testing.T) {
 }
 
 func TestTypedAdviceTurnsNumbersWithADefaultIntoDates(t *testing.T) {
-	r := newTypedRig(t, "append", "create table orders (note integer default 0)", "insert into orders values (-1), (20455), (20260103)")
+	r := newTypedRig(t, "append", "create table orders (note integer default 0)", "insert into orders values (-1), (20455), (20260103), (260104)")
 	r.contracts[0].Columns[2].Type = sdk.Type{Kind: sdk.TypeDate}
 	const first = `alter table "public"."orders" alter column "note" drop default;`
 	r.query(first + r.refusesToStart(first))
-	r.want("select note from $T order by 1", "1969-12-31 2026-01-02 2026-01-03")
+	r.want("select note from $T order by 1", "1969-12-31 2026-01-02 2026-01-03 2026-01-04")
 }
 
 func TestTypedAdviceAddsAKeyColumnBeforeItsIndex(t *testing.T) {
