@@ -59,7 +59,7 @@ var contractAttributes = []attribute[*Contract]{
 	textAttribute("key_schema_file", func(c *Contract) *string { return &c.Schema.KeyFile }),
 	textAttribute("key_message", func(c *Contract) *string { return &c.Schema.KeyMessage }),
 	{"framing", cty.String, "", func(c *Contract, v cty.Value) error {
-		return oneOf(&c.Schema.Framing, v, "confluent", "prefix", "none")
+		return oneOf(&c.Schema.Framing, v, "confluent", "header", "none")
 	}},
 }
 

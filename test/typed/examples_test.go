@@ -6,6 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -98,11 +101,19 @@ func debezium(w *world) {
 
 func idsInHeaders(w *world) {
 	w.produce("changes_with_headers", "every_avro", "every_protobuf_with_headers", "every_json")
-	w.catchUp(examples + "debezium.hcl")
+	w.catchUp(w.withHeaderFraming(examples + "debezium.hcl"))
 	w.expect("select id, notes, balance from customers", "1|a long text|-7.25")
 	w.expect("select detail from customers_refused")
-	w.catchUp("test/typed/testdata/every.hcl")
+	w.catchUp(w.withHeaderFraming("test/typed/testdata/every.hcl"))
 	w.expect("select id, place from every_protobuf order by 1", "0|", `7|{"city": "Köln"}`)
+}
+
+func (w *world) withHeaderFraming(file string) string {
+	text, err := os.ReadFile("../../" + file)
+	must(w.t, err)
+	edited := filepath.Join(w.t.TempDir(), "p.hcl")
+	must(w.t, os.WriteFile(edited, regexp.MustCompile(`(?m)^contract .*{$`).ReplaceAll(text, []byte("$0\nframing = \"header\"")), 0o600))
+	return edited
 }
 
 func everyType(w *world) {
@@ -135,8 +146,5 @@ func missingSchemas(w *world) {
 	if ctx := w.t.Context(); !notFound(client.ByID(ctx, registry.ID{Number: 9999})) || !notFound(client.BySubject(ctx, "gone", 0)) ||
 		!notFound(client.BySubject(ctx, "payments-value", 9)) || notFound(astray.ByID(ctx, registry.ID{Number: 1})) {
 		w.t.Error("the last answer was misjudged")
-	}
-	if guid := (registry.ID{GUID: [16]byte{1}}); !notFound(client.ByID(w.t.Context(), guid)) || notFound(astray.ByID(w.t.Context(), guid)) {
-		w.t.Error("the answer for a GUID was misjudged")
 	}
 }

@@ -2,9 +2,7 @@ package registry
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"net/http"
 	"strconv"
 
 	"github.com/twmb/franz-go/pkg/sr"
@@ -32,8 +30,6 @@ func (c *Client) ByID(ctx context.Context, id ID) (*Schema, error) {
 	found, err := c.find(ctx, id)
 	if err == nil {
 		s, err = c.complete(ctx, sr.SubjectSchema{Schema: found})
-	} else if !id.isNumber() && c.lacksRoute(ctx, err) {
-		return nil, fmt.Errorf("%s: schema %s: %w (this registry does not look up GUIDs)", c.name, id, ErrNotFound)
 	}
 	return s, c.explain("schema "+id.String(), err)
 }
@@ -44,15 +40,4 @@ func (c *Client) find(ctx context.Context, id ID) (sr.Schema, error) {
 	}
 	found, err := c.api.SchemaByGUID(ctx, id.String())
 	return found.Schema, err
-}
-
-// lacksRoute tells an older registry's 404 from that of a proxy without a backend,
-// by asking something that every registry answers.
-func (c *Client) lacksRoute(ctx context.Context, err error) bool {
-	answer, ok := errors.AsType[*sr.ResponseError](err)
-	if !ok || answer.StatusCode != http.StatusNotFound || errors.Is(c.explain("", err), ErrNotFound) {
-		return false
-	}
-	_, err = c.api.SchemaByID(ctx, 1)
-	return err == nil || errors.Is(c.explain("", err), ErrNotFound)
 }

@@ -39,9 +39,9 @@ func (d *decoder) Value(t *value.Tree, b []byte) error {
 		_, body, _ := unframe(b)
 		return t.JSON(body)
 	}
-	w, found, err := d.byHeader(t, b, &valueHeaders, d.value.schema)
+	w, found, err := d.byHeader(b, valueIDHeader, d.value.schema)
 	if !found {
-		w, err = d.byPrefix(b, d.value.schema)
+		w, err = d.valueByPrefix(b)
 	}
 	if err != nil {
 		return err
@@ -53,7 +53,7 @@ func (d *decoder) Value(t *value.Tree, b []byte) error {
 }
 
 func (d *decoder) Key(t *value.Tree, b []byte) error {
-	w, found, err := d.byHeader(t, b, &keyHeaders, d.key.schema)
+	w, found, err := d.byHeader(b, keyIDHeader, d.key.schema)
 	switch id, body, _ := unframe(b); {
 	case found:
 	case d.key.schema == nil && (!d.framed || id.Number == 0): // no schema has that id, but a small binary integer begins so

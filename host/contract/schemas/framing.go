@@ -11,13 +11,10 @@ import (
 // into a header. Protobuf's message indexes follow either.
 const numberBytes, guidBytes = 1 + 4, 1 + 16
 
-// idHeaders are the headers that can name the schema of a value, or of a key.
-type idHeaders struct{ confluent, apicurioGlobal, apicurioContent string }
+const valueIDHeader, keyIDHeader = "__value_schema_id", "__key_schema_id"
 
 var (
-	valueHeaders = idHeaders{"__value_schema_id", "apicurio.value.globalId", "apicurio.value.contentId"}
-	keyHeaders   = idHeaders{"__key_schema_id", "apicurio.key.globalId", "apicurio.key.contentId"}
-
+	errInHeader = errors.New(`its schema id is in a header; set framing = "header"`)
 	errNoPrefix = errors.New(`it does not begin with a zero byte and a schema id; if one version of the schema wrote all records without those, set framing = "none"`)
 	errApicurio = errors.New(`its schema id is in one of Apicurio's headers; have the producer use Confluent's framing, or set framing = "none" if one version of the schema wrote all records`)
 )

@@ -94,7 +94,7 @@ func (l *loader) prepare(ctx context.Context, c *spec.Contract) (contract.Option
 	if err := checkSettings(c); err != nil || c.Schema == (spec.Schema{}) {
 		return contract.Options{}, err
 	}
-	r := &reading{format: c.Format, framed: isFramed(c.Schema), readsHeaders: readsHeaders(c)}
+	r := &reading{format: c.Format, framed: isFramed(c.Schema), readsHeaders: c.Schema.Framing == headerFraming}
 	r.value.message, r.key.message = c.Schema.Message, c.Schema.KeyMessage
 	for _, step := range []func(context.Context, *spec.Contract, *reading) error{readFiles, l.connect, l.pin} {
 		if err := step(ctx, c, r); err != nil {

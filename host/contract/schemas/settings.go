@@ -7,15 +7,10 @@ import (
 	"github.com/twg-io/twg/host/contract/spec"
 )
 
-const confluentFraming, prefixFraming, noFraming = "confluent", "prefix", "none"
+const confluentFraming, headerFraming, noFraming = "confluent", "header", "none"
 
 func isFramed(s spec.Schema) bool {
-	return s.Framing == confluentFraming || s.Framing == prefixFraming || s.Framing == "" && s.Registry != nil
-}
-
-// readsHeaders is false for JSON without a registry, where an id has nothing to tell.
-func readsHeaders(c *spec.Contract) bool {
-	return isFramed(c.Schema) && c.Schema.Framing != prefixFraming && (c.Format != spec.JSON || c.Schema.Registry != nil)
+	return s.Framing == confluentFraming || s.Framing == headerFraming || s.Framing == "" && s.Registry != nil
 }
 
 // checkSettings finds the attributes about schemas that do not go together.
@@ -29,7 +24,7 @@ func checkSettings(c *spec.Contract) error {
 	}
 	forbid(binary && s.Registry == nil && s.File == "", "format", "Missing schema", "Set registry or schema_file")
 	forbid(!binary && c.Format != spec.JSON && s != spec.Schema{}, "format", "Format without schemas", `Only "avro", "protobuf" and "json" have one`)
-	forbid(s.Framing != "" && !isFramed(s) && s.Framing != noFraming, "framing", "Unknown framing", `Use "confluent", "prefix" or "none"`)
+	forbid(s.Framing != "" && !isFramed(s) && s.Framing != noFraming, "framing", "Unknown framing", `Use "confluent", "header" or "none"`)
 	forbid(s.Subject != "" && (s.Registry == nil || s.File != ""), "subject", "Unused subject", "A subject needs a registry and no schema_file")
 	forbid(s.Version != 0 && (s.Registry == nil || s.File != ""), "version", "Unused version", "A version needs a registry and no schema_file")
 	forbid(s.Version < 0, "version", "Invalid version", "Versions count from 1. Leave it out for the latest")

@@ -2,10 +2,9 @@ package schemas
 
 import (
 	"errors"
+	"fmt"
 
 	"github.com/twg-io/twg/host/contract/registry"
-	"github.com/twg-io/twg/host/contract/spec"
-	"github.com/twg-io/twg/host/contract/value"
 )
 
 // keptWriters bounds the schemas that one decoder keeps ready.
@@ -36,31 +35,31 @@ func (d *decoder) byPrefix(b []byte, reader *schema) (written, error) {
 	return written{schema: s, body: body}, err
 }
 
-// byHeader reports whether a header speaks for b. Stream processors copy headers to records
-// that they encode anew, so one is passed over if it does not fit and b can do without.
-func (d *decoder) byHeader(t *value.Tree, b []byte, names *idHeaders, reader *schema) (w written, found bool, err error) {
-	if !d.readsHeaders {
+// byHeader reports whether the record has that header, and the contract trusts it. That is no
+// default, because stream processors copy headers to records that they encode anew.
+func (d *decoder) byHeader(b []byte, name string, reader *schema) (w written, found bool, err error) {
+	if !d.readsHeaders || d.header(name) == nil {
 		return w, false, nil
 	}
-	id, indexes, ok := parseIDHeader(d.header(names.confluent))
+	id, indexes, ok := parseIDHeader(d.header(name))
 	if !ok {
-		return w, !looksPrefixed(b) && d.fromApicurio(names), errApicurio
+		return w, true, fmt.Errorf("its header %s holds no schema id", name)
 	}
-	w = written{body: b, indexes: indexes}
-	if w.schema, err = d.writer(writerKey{id, reader}); err != nil {
-		return w, errors.Is(err, value.ErrPending) || !looksPrefixed(b), err
-	}
-	doubtful := looksPrefixed(b) || names == &keyHeaders && reader == nil // a key may be plain text
-	return w, !doubtful || d.fits(t, w), nil
+	s, err := d.writer(writerKey{id, reader})
+	return written{s, b, indexes}, true, err
 }
 
-func (d *decoder) fromApicurio(names *idHeaders) bool {
-	return d.format != spec.JSON && (d.header(names.apicurioGlobal) != nil || d.header(names.apicurioContent) != nil)
-}
-
-func (d *decoder) fits(t *value.Tree, w written) bool {
-	defer t.Reset()
-	return d.decode(t, w, "") == nil && t.Err() == nil
+// valueByPrefix does not wait for the schema of an "id" that is only the start of a bare value.
+func (d *decoder) valueByPrefix(b []byte) (written, error) {
+	w, err := d.byPrefix(b, d.value.schema)
+	switch {
+	case err == nil || looksPrefixed(b):
+	case d.header(valueIDHeader) != nil:
+		err = errInHeader
+	case d.header("apicurio.value.globalId") != nil || d.header("apicurio.value.contentId") != nil:
+		err = errApicurio
+	}
+	return w, err
 }
 
 func (d *decoder) writer(k writerKey) (*schema, error) {

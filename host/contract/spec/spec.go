@@ -53,7 +53,7 @@ type Schema struct {
 	Message string
 	// KeyFile and KeyMessage describe the keys where no registry does.
 	KeyFile, KeyMessage string
-	// Framing is "prefix" if a schema id precedes each value, "confluent" if it may be in a header instead, or "none".
+	// Framing is "confluent" if a schema id precedes each value, "header" if it may be in a header instead, or "none".
 	// Empty means the first with a registry and the second without.
 	Framing string
 }

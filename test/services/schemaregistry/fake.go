@@ -28,9 +28,6 @@ type Reference struct {
 // Fake is a handler for a server, and a transport that needs none. It checks no
 // schema. Its zero value is empty and ready.
 type Fake struct {
-	// NoGUIDs makes it a registry that has no route for them.
-	NoGUIDs bool
-
 	mu       sync.Mutex
 	schemas  []Schema
 	subjects map[string][]int
@@ -92,9 +89,7 @@ func (f *Fake) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	mux := http.NewServeMux()
 	mux.Handle("GET /schemas/ids/{id}", route(f.byID))
-	if !f.NoGUIDs {
-		mux.Handle("GET /schemas/guids/{guid}", route(f.byGUID))
-	}
+	mux.Handle("GET /schemas/guids/{guid}", route(f.byGUID))
 	mux.Handle("GET /subjects/{subject}/versions/{version}", route(f.byVersion))
 	mux.Handle("POST /subjects/{subject}/versions", route(f.post))
 	mux.Handle("POST /subjects/{subject}", route(f.post))
