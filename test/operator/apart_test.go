@@ -36,6 +36,12 @@ func (w *world) followAdvice(said string, n int) {
 	w.sql(strings.ReplaceAll(regexp.MustCompile(`run: ([^;]*);`).FindAllStringSubmatch(said, -1)[n][1], `\"`, `"`))
 }
 
+func (w *world) catchUpUnwarned() {
+	if said := w.sh(catchUp, 0); strings.Contains(said, "was rewritten") {
+		w.t.Error(said)
+	}
+}
+
 func (w *world) sqlAt(sink int, sql string) {
 	_, err := w.sinks[sink].conn.Exec(w.t.Context(), sql)
 	w.must(err)
@@ -50,8 +56,8 @@ func TestAGateThatWasLoadedFromAnOlderCopyIsRefused(t *testing.T) {
 			w.sql(setBack)
 			w.sh(catchUp, 1, "older backup")
 			w.followAdvice(w.sh(catchUp, 1, "older backup"), advice)
-			w.sh(catchUp, 0)
-			w.sql("vacuum full raw")
+			w.catchUpUnwarned()
+			w.sql("alter table raw add n serial")
 			w.sh(catchUp, 0)
 			w.want(want)
 		})
@@ -63,8 +69,8 @@ func TestAPruneSparesWhatARestoredSecondaryLacks(t *testing.T) {
 	w.source.add("a", "b")
 	w.sh(catchUp, 0)
 	w.sqlAt(1, setBack)
-	w.sh("twg raw prune p.hcl --below 2", 0, "ALARM")
-	w.sh(catchUp, 0)
+	w.followAdvice(w.sh("twg raw prune p.hcl --below 2", 3, "nothing was deleted", "older backup"), 0)
+	w.catchUpUnwarned()
 	w.want("a b")
 }
 
@@ -87,9 +93,7 @@ func TestAVacuumCausesNoWarning(t *testing.T) {
 	w.source.add("a")
 	w.sh(catchUp, 0)
 	w.sql("vacuum full raw")
-	if said := w.sh(catchUp, 0); strings.Contains(said, "was rewritten") {
-		t.Error(said)
-	}
+	w.catchUpUnwarned()
 }
 
 func TestANewPartitionIsNoRewrite(t *testing.T) {
@@ -99,7 +103,5 @@ func TestANewPartitionIsNoRewrite(t *testing.T) {
 	w.source.add("a")
 	w.sh(catchUp, 0)
 	w.sql("create table low partition of raw for values from (minvalue) to ('00000000-0000-0000-0000-000000000001')")
-	if said := w.sh(catchUp, 0); strings.Contains(said, "was rewritten") {
-		t.Error(said)
-	}
+	w.catchUpUnwarned()
 }

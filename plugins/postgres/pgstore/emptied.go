@@ -15,17 +15,18 @@ import (
 const emptiedOnPurpose = -1
 
 func (st *Store) errEmpty() error {
-	return st.refusal("is empty", fmt.Sprintf("To go on without the old rows, run: insert into %s values (%s, 0, %d) on conflict (target) do update set file = excluded.file;",
+	return st.refusal("is empty", st.adviseRereading(), fmt.Sprintf("To go on without the old rows, run: insert into %s values (%s, 0, %d) on conflict (target) do update set file = excluded.file;",
 		st.t.targets, Literal(st.target), emptiedOnPurpose))
 }
 
 func (st *Store) errAnother() error {
 	return st.refusal("is another table than the one that coverage was kept for (it was dropped and made again, or restored from a dump)",
-		"If it does hold what coverage says, run: "+st.vouchSQL())
+		st.adviseRereading(), "If it does hold what coverage says, run: "+st.vouchSQL())
 }
 
-func (st *Store) errSetBack() error {
-	return st.refusal("was rewritten and lacks one of its latest rows, as after loading an older backup", "If you deleted rows on purpose, run: "+st.vouchSQL())
+func (st *Store) errSetBack(gates bool) error {
+	return st.refusal("was rewritten and lacks one of its latest rows, as after loading an older backup",
+		st.adviseRefill(gates), "If you deleted rows on purpose, run: "+st.vouchSQL())
 }
 
 func (st *Store) vouchSQL() string {
@@ -33,9 +34,9 @@ func (st *Store) vouchSQL() string {
 }
 
 // refusal is for a table that does not hold what coverage says, and names the ways out.
-func (st *Store) refusal(what, goOn string) error {
+func (st *Store) refusal(what, refill, goOn string) error {
 	return sdk.Errorf(sdk.KindFatal, "", "table %s %s, so that what it held would be skipped. Restore it if that was an accident, from one backup with schema %s and all tables whose positions that keeps. %s %s",
-		st.target, what, st.t.schema, st.adviseRereading(), goOn)
+		st.target, what, st.t.schema, refill, goOn)
 }
 
 func (st *Store) adviseRereading() string {
@@ -43,12 +44,16 @@ func (st *Store) adviseRereading() string {
 		st.t.streams, Literal(st.target), st.t.coverage)
 }
 
-func (st *Store) warnOfRewrite(gates bool) {
-	advice := fmt.Sprintf("To have it refilled from raw, run: delete from %s where lane = '' and stream in (select id from %s where target = %s);", st.t.coverage, st.t.streams, Literal(st.target))
+func (st *Store) adviseRefill(gates bool) string {
 	if gates {
-		advice = st.adviseRereading()
+		return st.adviseRereading()
 	}
-	slog.Warn(fmt.Sprintf("table %s was rewritten. After ALTER TABLE, VACUUM FULL or the like, all is well. If it was truncated and loaded from a backup, it lacks the rows since then: stop the hosts. %s", st.target, advice))
+	return fmt.Sprintf("To have it refilled from raw (what raw has pruned then counts as lost to it), run: delete from %s where lane = '' and stream in (select id from %s where target = %s);",
+		st.t.coverage, st.t.streams, Literal(st.target))
+}
+
+func (st *Store) warnOfRewrite(gates bool) {
+	slog.Warn(fmt.Sprintf("table %s was rewritten. After ALTER TABLE, VACUUM FULL or the like, all is well. If it was truncated and loaded from a backup, it lacks the rows since then: stop the hosts. %s", st.target, st.adviseRefill(gates)))
 }
 
 // pruneAll records that every stream was pruned up to its first hole. What was

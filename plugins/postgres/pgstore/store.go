@@ -19,6 +19,8 @@ type Store struct {
 	target string // the raw table's name
 	table  Target
 	t      tables
+	// witnesses says that the role may keep them. A lone sink has no other need of floors.
+	witnesses bool
 }
 
 // Target is the raw table that coverage is about.
@@ -36,7 +38,7 @@ type Target struct {
 
 // New returns the store in schema for a raw table.
 func New(schema string, table Target) *Store {
-	return &Store{table.Name, table, newTables(schema)}
+	return &Store{target: table.Name, table: table, t: newTables(schema)}
 }
 
 // streamID is a stream's key. It is random: were it counted, then streams that

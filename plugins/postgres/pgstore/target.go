@@ -27,11 +27,14 @@ func (st *Store) checkTarget(ctx context.Context, tx pgx.Tx) error {
 	return err
 }
 
+const holdsSQL = `with held as not materialized (select lane, next_position > raw_floor as unpruned
+		from {coverage} c join {streams} s on s.id = c.stream where target = $1 and reason = '')
+	select exists (select from held where lane = 'raw' and unpruned), exists (select from held where lane = '')`
+
 // checkChanged gets nil for a new table, or one that a person has vouched for.
 func (st *Store) checkChanged(ctx context.Context, tx pgx.Tx, was *Target) error {
-	var gates, empty bool
-	err := tx.QueryRow(ctx, "select exists (select from "+st.t.coverage+" c join "+st.t.streams+" s on s.id = c.stream where s.target = $1 and c.lane = 'raw' and c.reason = '' and c.next_position > s.raw_floor), not exists (select from "+st.table.SQL+")", unprepared, st.target).
-		Scan(&gates, &empty)
+	var gates, holds, empty bool
+	err := tx.QueryRow(ctx, st.t.expand(holdsSQL)+", not exists (select from "+st.table.SQL+")", unprepared, st.target).Scan(&gates, &holds, &empty)
 	if err == nil && empty && was != nil && was.File == emptiedOnPurpose {
 		gates, err = false, st.pruneAll(ctx, tx)
 	}
@@ -40,22 +43,22 @@ func (st *Store) checkChanged(ctx context.Context, tx pgx.Tx, was *Target) error
 		return err
 	case empty:
 		return st.lostRows(ctx, tx, gates, st.errEmpty())
-	case was == nil:
-		_, err = tx.Exec(ctx, st.t.expand(forgetWitnesses), st.target)
-		return err
+	case was == nil || !gates && !holds:
+		return st.forgetWitnesses(ctx, tx)
 	case was.OID != st.table.OID:
 		return st.lostRows(ctx, tx, gates, st.errAnother())
 	}
 	return st.checkRewritten(ctx, tx, gates)
 }
 
+// checkRewritten refuses a secondary too, since a refill would undo deletions that may be meant.
 func (st *Store) checkRewritten(ctx context.Context, tx pgx.Tx, gates bool) error {
-	switch how, err := st.judgeRewrite(ctx, tx); {
+	switch e, err := st.examine(ctx, tx); {
 	case err != nil:
 		return err
-	case how == setBack:
-		return st.lostRows(ctx, tx, gates, st.errSetBack())
-	case how == unclear && !st.table.Partitioned: // whose file changes with each new partition
+	case e.missing && e.reloaded:
+		return st.errSetBack(gates)
+	case e.missing, (e.reloaded || !e.witnessed) && !st.table.Partitioned: // whose file changes with each new partition
 		st.warnOfRewrite(gates)
 	}
 	return nil

@@ -82,8 +82,9 @@ func (st *Store) version(ctx context.Context, q querier) (version int, err error
 func (st *Store) check(ctx context.Context, q querier) error {
 	var version int
 	var logged bool
-	err := q.QueryRow(ctx, "select (select coalesce(max(version), 0) from "+st.t.layout+"), (select bool_and(relpersistence = 'p') from pg_class where oid = any($1::text[]::regclass[]))",
-		unprepared, []string{st.t.targets, st.t.streams, st.t.coverage, st.t.cursors, st.t.floors, st.t.windows}).Scan(&version, &logged)
+	err := q.QueryRow(ctx, "select (select coalesce(max(version), 0) from "+st.t.layout+"), (select bool_and(relpersistence = 'p') from pg_class where oid = any($1::text[]::regclass[])),"+
+		" (select bool_and(has_table_privilege($2::text, p)) from unnest('{select,insert,update,delete}'::text[]) p)",
+		unprepared, []string{st.t.targets, st.t.streams, st.t.coverage, st.t.cursors, st.t.floors, st.t.windows}, st.t.floors).Scan(&version, &logged, &st.witnesses)
 	switch {
 	case err != nil:
 		return err
