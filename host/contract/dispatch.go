@@ -25,19 +25,28 @@ func (cv *Converter) dispatch(route []int) (int, *verdict) {
 	if len(route) == 0 {
 		return 0, refuse(sdk.RefusedByContract, "when", fmt.Errorf("topic %q has no contract", cv.record.stream().Topic))
 	}
+	doubter := -1
 	for _, i := range route {
 		b := cv.builders[i]
 		if b.reader.read(); b.reader.tombstone {
 			return cv.dispatchTombstone(route)
 		}
-		if answer, v := b.claim(); v != nil {
+		switch answer, v := b.claim(); {
+		case v != nil:
 			return i, v
-		} else if answer == claims {
+		case answer == claims && doubter >= 0 && b.takesTheRest():
+			return doubter, refuse(sdk.RefusedByDecoder, "when", cv.builders[doubter].reader.keyPart.err)
+		case answer == claims:
 			return i, b.take()
+		case answer == cannotTell && b.reader.lacksOnlyKey():
+			doubter = i
 		}
 	}
 	return cv.unclaimed(route)
 }
+
+// takesTheRest is true of a contract that has no reason of its own to claim a record.
+func (b *builder) takesTheRest() bool { return b.when == nil && b.spec.Schema.Message == "" }
 
 func (cv *Converter) unclaimed(route []int) (int, *verdict) {
 	why := errUnclaimed

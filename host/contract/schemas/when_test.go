@@ -21,3 +21,20 @@ func TestWhenWaitsForAKeyThatMayDecideBesideAPlaceholder(t *testing.T) {
 		w.expect(w.convert(update, func(b []byte) *frame.Record { return &frame.Record{Key: []byte(key), Value: b} }), want)
 	}
 }
+
+func TestAnUnreadableKeyDoesNotSendARecordToTheRest(t *testing.T) {
+	for _, c := range []struct{ first, second, filter, want string }{
+		{"key.id == 1", "", "false", "decode: the key cannot be read*"},
+		{"key.id == 1", "", "", "decode: the key cannot be read*"},
+		{"key.id == 1", "value.id == 1", "", "1 null"},
+		{"key.id == 1 && value.id == 2", "", "", "1 null"},
+	} {
+		withPin(t, func(w *world) {
+			first, second := avroByID, avroByID
+			first.When, second.When, second.Filter = c.first, c.second, c.filter
+			w.must(w.load(first, second))
+			withCutKey := func(b []byte) *frame.Record { return &frame.Record{Key: []byte(header(1)), Value: b} }
+			w.expect(w.convert([]string{header(1) + "\x02"}, withCutKey), c.want)
+		})
+	}
+}
