@@ -25,28 +25,19 @@ func (cv *Converter) dispatch(route []int) (int, *verdict) {
 	if len(route) == 0 {
 		return 0, refuse(sdk.RefusedByContract, "when", fmt.Errorf("topic %q has no contract", cv.record.stream().Topic))
 	}
-	doubter := -1
 	for _, i := range route {
 		b := cv.builders[i]
 		if b.reader.read(); b.reader.tombstone {
 			return cv.dispatchTombstone(route)
 		}
-		switch answer, v := b.claim(); {
-		case v != nil:
+		if answer, v := b.claim(); v != nil {
 			return i, v
-		case answer == claims && doubter >= 0 && b.takesTheRest():
-			return doubter, refuse(sdk.RefusedByDecoder, "when", cv.builders[doubter].reader.keyPart.err)
-		case answer == claims:
+		} else if answer == claims {
 			return i, b.take()
-		case answer == cannotTell && b.reader.lacksOnlyKey():
-			doubter = i
 		}
 	}
 	return cv.unclaimed(route)
 }
-
-// takesTheRest is true of a contract that has no reason of its own to claim a record.
-func (b *builder) takesTheRest() bool { return b.when == nil && b.spec.Schema.Message == "" }
 
 func (cv *Converter) unclaimed(route []int) (int, *verdict) {
 	why := errUnclaimed

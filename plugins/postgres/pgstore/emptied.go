@@ -52,8 +52,8 @@ func (st *Store) adviseRefill(gates bool) string {
 		st.t.coverage, st.t.streams, Literal(st.target))
 }
 
-func (st *Store) warnOfRewrite(gates bool) {
-	slog.Warn(fmt.Sprintf("table %s was rewritten. After ALTER TABLE, VACUUM FULL or the like, all is well. If it was truncated and loaded from a backup, it lacks the rows since then: stop the hosts. %s", st.target, st.adviseRefill(gates)))
+func (st *Store) warnOfRewrite(finding string, gates bool) {
+	slog.Warn(fmt.Sprintf("table %s was rewritten%s, all is well. If it was truncated and loaded from a backup, it lacks the rows since then: stop the hosts. %s", st.target, finding, st.adviseRefill(gates)))
 }
 
 // pruneAll records that every stream was pruned up to its first hole. What was

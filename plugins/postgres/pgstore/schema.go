@@ -150,7 +150,7 @@ func (st *Store) Open(ctx context.Context, conn *pgx.Conn) error {
 	if err == nil && st.table.Typed {
 		err = Alone(ctx, conn, func(tx pgx.Tx) error { return st.openTyped(ctx, tx) })
 	} else if err == nil {
-		err = inTx(ctx, conn, func(tx pgx.Tx) error { return st.checkTarget(ctx, tx) })
+		err = st.openRaw(ctx, conn)
 	}
 	if err == nil {
 		err = st.notePartitions(ctx, conn)

@@ -7,6 +7,20 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
+// foundSetBack, as a target's file, keeps up a refusal when later DDL hides the signs of the restore.
+const foundSetBack = -2
+
+type setBackError struct{ error }
+
+func (st *Store) openRaw(ctx context.Context, conn *pgx.Conn) error {
+	err := inTx(ctx, conn, func(tx pgx.Tx) error { return st.checkTarget(ctx, tx) })
+	if refusal, ok := errors.AsType[setBackError](err); ok {
+		_, err = conn.Exec(ctx, st.t.expand("update {targets} set file = $2 where target = $1"), st.target, foundSetBack)
+		return errors.Join(refusal.error, err)
+	}
+	return err
+}
+
 // checkTarget makes sure that the coverage is about this very table. One that
 // was emptied, or dropped and made again, does not hold what the coverage
 // says: positions would be skipped that are nowhere.
@@ -48,18 +62,20 @@ func (st *Store) checkChanged(ctx context.Context, tx pgx.Tx, was *Target) error
 	case was.OID != st.table.OID:
 		return st.lostRows(ctx, tx, gates, st.errAnother())
 	}
-	return st.checkRewritten(ctx, tx, gates)
+	return st.checkRewritten(ctx, tx, gates, was.File == foundSetBack)
 }
 
 // checkRewritten refuses a secondary too, since a refill would undo deletions that may be meant.
-func (st *Store) checkRewritten(ctx context.Context, tx pgx.Tx, gates bool) error {
+func (st *Store) checkRewritten(ctx context.Context, tx pgx.Tx, gates, refusedBefore bool) error {
 	switch e, err := st.examine(ctx, tx); {
 	case err != nil:
 		return err
-	case e.missing && e.reloaded:
-		return st.errSetBack(gates)
-	case e.missing, (e.reloaded || !e.witnessed) && !st.table.Partitioned: // whose file changes with each new partition
-		st.warnOfRewrite(gates)
+	case e.missing && (e.reloaded || refusedBefore):
+		return setBackError{st.errSetBack(gates)}
+	case e.missing:
+		st.warnOfRewrite(" and lacks one of its latest rows. If you deleted or detached that", gates)
+	case (e.reloaded || !e.witnessed) && !st.table.Partitioned: // whose file changes with each new partition
+		st.warnOfRewrite(". After ALTER TABLE, VACUUM FULL or the like", gates)
 	}
 	return nil
 }

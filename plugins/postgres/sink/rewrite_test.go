@@ -95,3 +95,24 @@ func TestALoneSinkNeedsNoRightsToFloors(t *testing.T) {
 		t.Errorf("%d rows", r.rows())
 	}
 }
+
+func TestATableStaysSetBackUntilItHasItsRows(t *testing.T) {
+	t.Parallel()
+	r, _ := newHalvedRig(t)
+	r.exec("create table whole as table raw; delete from raw where position = 39;" + reload)
+	r.wantSetBack(true)
+	r.exec("vacuum full raw")
+	r.wantSetBack(true)
+	r.exec("insert into raw table whole on conflict do nothing")
+	r.wantSetBack(false)
+}
+
+func TestAPrunedTableIsNotSetBack(t *testing.T) {
+	t.Parallel()
+	r, s := newHalvedRig(t)
+	r.open(r.sink()).deliver(batchOf(t, piece{stream: streamB, epoch: r.acquire(s, "two", streamB)[0], next: 6}))
+	_, err := s.Prune(t.Context(), []sdk.Prune{{Stream: streamB, Below: 6}}, false)
+	r.fatal(err)
+	r.exec(reload)
+	r.wantSetBack(false)
+}
