@@ -25,10 +25,13 @@ func (cv *Converter) dispatch(route []int) (int, *verdict) {
 	if len(route) == 0 {
 		return 0, refuse(sdk.RefusedByContract, "when", fmt.Errorf("topic %q has no contract", cv.record.stream().Topic))
 	}
-	for _, i := range route {
+	for n, i := range route {
 		b := cv.builders[i]
 		if b.reader.read(); b.reader.tombstone {
 			return cv.dispatchTombstone(route)
+		}
+		if owner, v := cv.spare(route[:n], b); v != nil {
+			return owner, v
 		}
 		if answer, v := b.claim(); v != nil {
 			return i, v
@@ -63,6 +66,9 @@ func undecoded(err error) *verdict {
 func (cv *Converter) dispatchTombstone(route []int) (int, *verdict) {
 	owner, result := route[0], filtered
 	for _, i := range route {
+		if result != nil && isUnreadableKey(result.err) && cv.builders[i].dropsTheRest() {
+			return owner, spared(result.err)
+		}
 		answer, v := cv.builders[i].offerTombstone()
 		if v.pending() {
 			return i, v

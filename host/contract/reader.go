@@ -73,12 +73,6 @@ func (r *reader) key() (value.Value, error) {
 
 var errKey = errors.New("the key cannot be read")
 
-// lacksOnlyKey reports that the value could be read, and the key was needed but could not.
-func (r *reader) lacksOnlyKey() bool {
-	k := &r.keyPart
-	return r.err == nil && k.of == r.serial && k.err != nil && !errors.Is(k.err, value.ErrOtherKind)
-}
-
 func (r *reader) rawKey() []byte { return r.frame.Key(r.row) }
 
 // waiting is not nil if what was asked of the record needs a schema first.

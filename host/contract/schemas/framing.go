@@ -14,7 +14,7 @@ const numberBytes, guidBytes = 1 + 4, 1 + 16
 const valueIDHeader, keyIDHeader = "__value_schema_id", "__key_schema_id"
 
 var (
-	errInHeader = errors.New(`its schema id is in a header; set framing = "header"`)
+	errInHeader = errors.New(`its schema id is in a header; set framing = "header" on all of the topic's contracts`)
 	errNoPrefix = errors.New(`it does not begin with a zero byte and a schema id; if one version of the schema wrote all records without those, set framing = "none"`)
 	errApicurio = errors.New(`its schema id is in one of Apicurio's headers; have the producer use Confluent's framing, or set framing = "none" if one version of the schema wrote all records`)
 )

@@ -42,7 +42,7 @@ func TestSchemaIDsInHeaders(t *testing.T) {
 		"cut short":     {"header", valueID, guid(1)[:16], "\x02", "decode: its header __value_schema_id holds no*"},
 		"the key's":     {"header", keyID, guid(2), header(1) + "\x02", "1 null"},
 		"stale":         {"", valueID, guid(9), header(2) + "\x00\x00\x00\x00\x04", "2 {*"},
-		"not asked for": {"", valueID, guid(2), "\x00\x02\x02\x02\x02", `decode: its schema id is in a header; set framing = "header"`},
+		"not asked for": {"", valueID, guid(2), "\x00\x02\x02\x02\x02", `decode: its schema id is in a header; set framing = "header"*`},
 		"Apicurio's":    {"", "apicurio.value.globalId", "12345678", "\x00\x02\x02\x02\x02", "decode: its schema id is in one of Apicurio's*"},
 	} {
 		t.Run(name, func(t *testing.T) {

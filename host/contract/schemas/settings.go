@@ -10,7 +10,7 @@ import (
 const confluentFraming, headerFraming, noFraming = "confluent", "header", "none"
 
 func isFramed(s spec.Schema) bool {
-	return s.Framing == confluentFraming || s.Framing == headerFraming || s.Framing == "" && s.Registry != nil
+	return s.FramingInEffect() == confluentFraming || s.Framing == headerFraming
 }
 
 // checkSettings finds the attributes about schemas that do not go together.

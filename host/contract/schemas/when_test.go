@@ -3,6 +3,8 @@ package schemas
 import (
 	"testing"
 
+	"github.com/twg-io/twg/host/contract/spec"
+	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/frame"
 )
 
@@ -22,12 +24,12 @@ func TestWhenWaitsForAKeyThatMayDecideBesideAPlaceholder(t *testing.T) {
 	}
 }
 
-func TestAnUnreadableKeyDoesNotSendARecordToTheRest(t *testing.T) {
+func TestAnUnreadableKeyDoesNotGetARecordDropped(t *testing.T) {
 	for _, c := range []struct{ first, second, filter, want string }{
 		{"key.id == 1", "", "false", "decode: the key cannot be read*"},
-		{"key.id == 1", "", "", "decode: the key cannot be read*"},
-		{"key.id == 1", "value.id == 1", "", "1 null"},
-		{"key.id == 1 && value.id == 2", "", "", "1 null"},
+		{"key.id == 1", "", "", "1 null"},
+		{"key.id == 1", "true", "false", "delete*"},
+		{"key.id == 1 && value.id == 2", "", "false", "delete*"},
 	} {
 		withPin(t, func(w *world) {
 			first, second := avroByID, avroByID
@@ -37,4 +39,27 @@ func TestAnUnreadableKeyDoesNotSendARecordToTheRest(t *testing.T) {
 			w.expect(w.convert([]string{header(1) + "\x02"}, withCutKey), c.want)
 		})
 	}
+}
+
+func TestAForgottenFramingDoesNotGetARecordDropped(t *testing.T) {
+	withPin(t, func(w *world) {
+		first, rest := avroByID, avroByID
+		first.When, rest.Filter, rest.Schema.Framing = "value.id == 1", "false", "header"
+		w.must(w.load(first, rest))
+		w.expect(w.valuesWith(valueID, guid(1), "\x02"), "decode: its schema id is in a header*")
+
+		first.Schema, rest.Schema = spec.Schema{File: w.file("r.avsc", record("R", idField))}, registered
+		w.must(w.load(first, rest))
+		w.expect(w.values(header(1)+"\x02"), "decode: *")
+	})
+}
+
+func TestAnUnreadableKeyDoesNotGetATombstoneDropped(t *testing.T) {
+	withPin(t, func(w *world) {
+		first := avroByID
+		first.When = "value.id == 1"
+		anyKey := spec.Column{Column: sdk.Column{Name: "k", Type: sdk.Type{Kind: sdk.TypeBytes}}, From: "key"}
+		w.must(w.load(first, spec.Contract{Filter: "false", PrimaryKey: []string{"k"}, Columns: []spec.Column{anyKey}}))
+		w.expect(w.tombstones(header(1)), "decode: *")
+	})
 }

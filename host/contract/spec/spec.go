@@ -91,3 +91,14 @@ type Routes struct {
 	Topics  map[string][]string
 	Default []string
 }
+
+// FramingInEffect is Framing, or its default.
+func (s Schema) FramingInEffect() string {
+	switch {
+	case s.Framing != "":
+		return s.Framing
+	case s.Registry != nil:
+		return "confluent"
+	}
+	return "none"
+}
