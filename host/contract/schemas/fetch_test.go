@@ -78,6 +78,15 @@ func TestNotFoundRefusesAfterAMinute(t *testing.T) {
 	})
 }
 
+func TestAnUnknownGUIDRefusesAfterAMinute(t *testing.T) {
+	withPin(t, func(w *world) {
+		w.loadFramed("header")
+		w.expect(w.valuesWith(valueID, guid(9), "\x02"), "waits: *")
+		time.Sleep(time.Minute)
+		w.expect(w.valuesWith(valueID, guid(9), "\x02"), `decode: registry "main": schema 74776720-6661-6b65-2069-642000000009: not found*`)
+	})
+}
+
 func TestOnlyAPinNeedsTheRegistryAtStart(t *testing.T) {
 	withPin(t, func(w *world) {
 		w.fake.FailWith(503)

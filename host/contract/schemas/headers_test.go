@@ -2,7 +2,6 @@ package schemas
 
 import (
 	"testing"
-	"time"
 
 	"github.com/twg-io/twg/host/contract/spec"
 	"github.com/twg-io/twg/sdk/frame"
@@ -74,13 +73,4 @@ func TestAHeaderHasTheMessageIndexes(t *testing.T) {
 		w.expect(w.values(header(1)+"\x02\x02\x08\x07"), "7 null")
 		w.expect(w.valuesWith(valueID, guid(1), "\x08\x07"), "decode: the record's message indexes*")
 	}
-}
-
-func TestAnUnknownGUIDRefusesAfterAMinute(t *testing.T) {
-	withPin(t, func(w *world) {
-		w.loadFramed("header")
-		w.expect(w.valuesWith(valueID, guid(9), "\x02"), "waits: *")
-		time.Sleep(time.Minute)
-		w.expect(w.valuesWith(valueID, guid(9), "\x02"), `decode: registry "main": schema 74776720-6661-6b65-2069-642000000009: not found*`)
-	})
 }
