@@ -54,7 +54,7 @@ type Schema struct {
 	// KeyFile and KeyMessage describe the keys where no registry does.
 	KeyFile, KeyMessage string
 	// Framing is "confluent" if a schema id precedes each value, "header" if it may be in a header instead, or "none".
-	// Empty means the first with a registry and the second without.
+	// FramingInEffect has the default.
 	Framing string
 }
 
