@@ -8,8 +8,15 @@ import (
 	"testing"
 )
 
+const caselessOperators = `create function compare(text, text) returns integer immutable language sql as 'select bttextcmp(lower($1), lower($2))';
+	create function alike(text, text) returns boolean immutable language sql as 'select lower($1) = lower($2)';
+	create operator === (function = alike, leftarg = text, rightarg = text);
+	create operator class caseless for type text using btree as operator 3 ===, function 1 compare(text, text)`
+
 func TestTypedKeysAreComparedAsTheirIndexDoes(t *testing.T) {
-	r := newTypedRig(t, "upsert", `create collation "No case" (provider = icu, locale = 'und-u-ks-level2', deterministic = false)`)
+	r := newTypedRig(t, "upsert", `create collation "No case" (provider = icu, locale = 'und-u-ks-level2', deterministic = false)`,
+		`create schema "Off path"; create extension citext schema "Off path"; create extension ltree schema "Off path"; create domain email "Off path".citext`,
+		caselessOperators)
 	const exact, caseless = "1|A 3|B 4|b 5|C", "4|B 5|C"
 	var filler []event // enough for the staging table
 	for i := range 70 {
@@ -19,6 +26,11 @@ func TestTypedKeysAreComparedAsTheirIndexDoes(t *testing.T) {
 		"the column's":   {`(note text collate "No case" primary key)`, caseless},
 		"a wider one":    {`(note text); create unique index on $T (note collate "No case")`, caseless},
 		"a narrower one": {`(note varchar collate "No case"); create unique index on $T (note collate "C")`, exact},
+		"citext":         {`(note "Off path".citext primary key)`, caseless},
+		"a domain":       {`(note email primary key)`, caseless},
+		"partitioned":    {`(note email primary key) partition by range (note); create table $T_all partition of $T default`, caseless},
+		"ltree":          {`(note "Off path".ltree primary key)`, exact},
+		"own operators":  {`(note text); create unique index on $T (note caseless)`, caseless},
 		"both":           {`(note text primary key); create unique index on $T (note collate "No case") include (note)`, caseless},
 	} {
 		for _, more := range [][]event{nil, filler} {

@@ -32,10 +32,12 @@ type column struct {
 	name, declared                 string
 	typ                            copyvalue.Type
 	notNull, hasDefault, generated bool
-	// folded says that its collation can take different texts for equal.
+	// folded says that its collation or operator can take different texts for equal.
 	folded bool
 	// collate is the clause of a key whose index has another collation.
 	collate string
+	// equals is the operator of a key, unless that is the server's own =.
+	equals string
 }
 
 func (r *relation) column(name string) *column {

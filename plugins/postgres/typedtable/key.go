@@ -33,7 +33,7 @@ func (w *Writer) checkKey(ctx context.Context, t *target) error {
 	if ok, err := t.rel.hasKey(ctx, w.conn, names); err != nil {
 		return err
 	} else if ok {
-		return t.rel.collateKey(ctx, w.conn, names)
+		return t.rel.followIndex(ctx, w.conn, names)
 	}
 	sql, err := w.keySQL(ctx, t, list(names, quote))
 	if err != nil {
@@ -58,17 +58,40 @@ const keyCollationsSQL = `with key as (select indkey::int2[], indcollation::oid[
 	where attrelid = $1 and attcollation <> id and (has_schema_privilege(collnamespace, 'usage')
 		or exists (select from pg_collation where oid in (id, attcollation) and not collisdeterministic))`
 
-// collateKey has keys compared as their index does. Otherwise a delete could not use
+// keyOperatorsSQL lists the equality operators that the key's indexes have from an extension.
+// Where the search path does not lead to that, a bare = is another type's, or none.
+const keyOperatorsSQL = `with key as (select indkey::int2[], indclass::oid[] ` + keyIndexesSQL + `)
+	select attname::text, format('operator(%s.%s)', oprnamespace::regnamespace, oprname)
+	from key, unnest(indkey, indclass) k (attnum, id) join pg_attribute using (attnum) join pg_opclass c on c.oid = id
+		join pg_amop on (amopfamily, amoplefttype, amoprighttype, amopstrategy) = (opcfamily, opcintype, opcintype, 3)
+		join pg_operator o on o.oid = amopopr
+	where attrelid = $1 and oprnamespace <> 'pg_catalog'::regnamespace and has_schema_privilege(oprnamespace, 'usage')`
+
+// followIndex has keys compared as their index does. Otherwise a delete could not use
 // it, and might find other rows than an upsert.
-func (r *relation) collateKey(ctx context.Context, conn *pgx.Conn, names []string) error {
-	rows, err := conn.Query(ctx, keyCollationsSQL, r.oid, names)
-	if err != nil {
-		return err
-	}
+func (r *relation) followIndex(ctx context.Context, conn *pgx.Conn, names []string) error {
+	b := &pgx.Batch{}
+	b.Queue(keyCollationsSQL, r.oid, names).Query(r.readCollations)
+	b.Queue(keyOperatorsSQL, r.oid, names).Query(r.readOperators)
+	return conn.SendBatch(ctx, b).Close()
+}
+
+func (r *relation) readCollations(rows pgx.Rows) error {
 	var is column
-	_, err = pgx.ForEachRow(rows, []any{&is.name, &is.collate, &is.folded}, func() error {
+	_, err := pgx.ForEachRow(rows, []any{&is.name, &is.collate, &is.folded}, func() error {
 		if c := r.column(is.name); c != nil { // else the table was altered, which its signature shows
 			c.collate, c.folded = is.collate, is.folded
+		}
+		return nil
+	})
+	return err
+}
+
+func (r *relation) readOperators(rows pgx.Rows) error {
+	var name, equals string
+	_, err := pgx.ForEachRow(rows, []any{&name, &equals}, func() error {
+		if c := r.column(name); c != nil {
+			c.equals, c.folded = equals, true
 		}
 		return nil
 	})

@@ -1,8 +1,10 @@
 package typedtable
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/twg-io/twg/sdk"
 )
@@ -99,7 +101,11 @@ func (t *target) removeSQL(source string) string {
 }
 
 func (t *target) sameKeySQL() string {
-	return "(" + fieldsOf("t", t.keys) + ") = (" + list(t.keys, func(f field) string { return f.of("s") + f.collate }) + ")"
+	tests := make([]string, len(t.keys))
+	for i, f := range t.keys {
+		tests[i] = f.of("t") + " " + cmp.Or(f.equals, "=") + " " + f.of("s") + f.collate
+	}
+	return strings.Join(tests, " and ")
 }
 
 // winsSQL is true if a new row replaces the one that the table has.
