@@ -62,7 +62,7 @@ func For(from sdk.Type, to Type) Encoder {
 		return toJSON(from, to)
 	}
 	if to.Category == enumTypes || to.Parsed() {
-		return only(from, sdk.TypeString, appendString)
+		return toParsed(from, to)
 	}
 	return toArray(from, to)
 }

@@ -25,8 +25,8 @@ type Type struct {
 
 const (
 	enumTypes = "E"
-	// parsedTypes are network addresses, geometry, and most types of extensions.
-	parsedTypes = "IGSU"
+	// parsedTypes are network addresses, geometry, ranges, bits and most types of extensions.
+	parsedTypes = "IGRVSU"
 	// modifierBase is added to the modifiers of varchar, char and numeric.
 	modifierBase = 4
 )
@@ -38,6 +38,8 @@ func (t Type) Parsed() bool {
 		return false
 	case pgtype.NameOID, pgtype.QCharOID: // these cut what is too long
 		return false
+	case pgtype.IntervalOID: // so does one with fields or a precision
+		return t.Modifier < 0
 	}
 	return strings.ContainsAny(t.Category, parsedTypes)
 }

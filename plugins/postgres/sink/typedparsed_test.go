@@ -48,3 +48,55 @@ func TestTypedTypeThatHasMovedIsNoValuesFault(t *testing.T) {
 	r.want(kept, "")
 	r.want("select note from $T", "a")
 }
+
+func TestTypedIntervalsRangesAndBits(t *testing.T) {
+	r := newTypedRig(t, "upsert")
+	for typ, c := range map[string]struct{ good, bad, want string }{
+		"interval":  {"P1Y2M3DT4.5S", "soon", "1 year 2 mons 3 days 00:00:04.5"},
+		"int4range": {"[1,2]", "[2,1]", "[1,3)"},
+		"bit(3)":    {"101", "1011", "101"},
+		"varbit(3)": {"10", "1011", "10"},
+	} {
+		r.sub(typ, func(r *typedRig) {
+			r.query("create table $T (id bigint primary key, note " + typ + ")")
+			r.start().write(0, append(puts(0, 70), put(70, 1, c.good), put(71, 1, c.bad))...)
+			r.want("select note from $T where id >= 70", c.want)
+			r.want(kept, "71|sink|")
+		})
+	}
+	r.query("create table $T (id bigint primary key, note interval day)")
+	r.refusesToStart("is no type for string")
+}
+
+// standInSQL makes a type that keeps the JSON it is given. The server has neither pgvector nor PostGIS.
+const standInSQL = `create type ext.NAME;
+	create function NAME_in(cstring) returns ext.NAME strict language internal as 'json_in';
+	create function NAME_out(ext.NAME) returns cstring strict language internal as 'json_out';
+	create type ext.NAME (input = NAME_in, output = NAME_out);
+	create table $T (note ext.NAME)`
+
+func TestTypedVectorsAndGeometriesAreSentAsJSON(t *testing.T) {
+	r := newTypedRig(t, "append", "create schema ext")
+	const point = `{"type":"Point","coordinates":[1,2]}`
+	for typ, c := range map[string]struct {
+		from  sdk.Type
+		value any
+		want  string
+	}{
+		"vector":   {listOf(kind("float32")), []any{0.1, -1e-7}, "[0.1,-1e-07]"},
+		"halfvec":  {listOf(kind("float32")), []any{1.0}, "[1]"},
+		"geometry": {kind("json"), point, point},
+	} {
+		r.sub(typ, func(r *typedRig) {
+			r.query(strings.ReplaceAll(standInSQL, "NAME", typ))
+			r.contracts[0].Columns[2].Type = listOf(kind("float64"))
+			r.refusesToStart("Give it the type " + c.from.String())
+			r.contracts[0].Columns[2].Type = c.from
+			r.start().write(0, put(1, 1, c.value))
+			r.want("select note from $T", c.want)
+		})
+	}
+	r.query("create table $T (note tsvector)")
+	r.contracts[0].Columns[2].Type = kind("json")
+	r.refusesToStart("is no type for json")
+}

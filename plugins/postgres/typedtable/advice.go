@@ -22,6 +22,9 @@ func (t *target) alterSQL(c *column, change string) string {
 }
 
 func (t *target) wrongType(c *column, values, want string) string {
+	if from := c.typ.ParsedFrom(); from != "" {
+		return fmt.Sprintf("Column %s is %s, which is no type for %s. Give it the type %s in the contract.", quote(c.name), c.declared, values, from)
+	}
 	return t.adviseType(c, fmt.Sprintf("is %s, which is no type for %s", c.declared, values), want)
 }
 
