@@ -23,7 +23,8 @@ func (st *Store) CompleteWindow(ctx context.Context, conn *pgx.Conn, c sdk.Windo
 
 // CompleteWindows ends the leases that are not fenced, and counts them.
 func (st *Store) CompleteWindows(ctx context.Context, conn *pgx.Conn, cs []sdk.WindowCompletion) (n int, _ error) {
-	err := inTx(ctx, conn, func(tx pgx.Tx) error {
+	err := st.addingWindows(ctx, conn, func(tx pgx.Tx) error {
+		n = 0
 		lanes, err := st.leased(ctx, tx, cs)
 		if err != nil {
 			return err

@@ -20,7 +20,7 @@ func (st *Store) errEmpty() error {
 }
 
 func (st *Store) errAnother() error {
-	return st.refusal("is another table than the one that coverage was kept for (it was dropped and made again, or restored from a dump)",
+	return st.refusal("is another table than the one that coverage was kept for (it was dropped and made again, restored from a dump, or replicated: see \"Moving to another server\" in docs/plugins/postgres.md)",
 		st.adviseRereading(), "If it does hold what coverage says, run: "+st.vouchSQL())
 }
 

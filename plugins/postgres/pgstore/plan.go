@@ -18,7 +18,7 @@ import (
 // what the ones before have inserted.
 func (st *Store) PlanWindows(ctx context.Context, conn *pgx.Conn, lane string, ws []sdk.RecoveryWindow) ([]sdk.RecoveryWindow, error) {
 	var out []sdk.RecoveryWindow
-	err := inTx(ctx, conn, func(tx pgx.Tx) (err error) {
+	err := st.addingWindows(ctx, conn, func(tx pgx.Tx) (err error) {
 		out, err = st.plan(ctx, tx, lane, ws)
 		if err == nil {
 			faultpoint.Hit("plan")

@@ -58,8 +58,7 @@ func (st *Store) makeSchema(ctx context.Context, q querier) error {
 	return nil
 }
 
-// version is the layout of the tables that are there; 0: some are missing, 1:
-// layout 1, or one that nobody knows.
+// version is the layout of the tables that are there; 0: some are missing.
 func (st *Store) version(ctx context.Context, q querier) (version int, err error) {
 	var two, three bool
 	err = q.QueryRow(ctx, "select (select bool_and(to_regclass(x) is not null) from unnest($1::text[]) x), (select bool_and(to_regclass(x) is not null) from unnest($2::text[]) x)",
@@ -70,8 +69,8 @@ func (st *Store) version(ctx context.Context, q querier) (version int, err error
 	if err := q.QueryRow(ctx, "select coalesce(max(version), 0) from "+st.t.layout, unprepared).Scan(&version); err != nil {
 		return 0, err
 	}
-	if version == 0 { // the tables are there, and nothing says what they are
-		return 1, nil
+	if version == 0 {
+		return 0, st.errNoRows()
 	}
 	if version == layout && !three {
 		return layout - 1, nil
@@ -100,6 +99,13 @@ func (st *Store) check(ctx context.Context, q querier) error {
 
 // older refuses tables that cannot be brought up to date.
 func (st *Store) older(version int) error {
-	return sdk.Errorf(sdk.KindFatal, "", "its tables have layout %d and this program knows layout %d; use the program that made them. Or drop schema %s: then everything is read from the source again, and rows that are there stay there once",
-		version, layout, st.t.schema)
+	return sdk.Errorf(sdk.KindFatal, "", "its tables have layout %d and this program knows layout %d; use the program that made them. %s", version, layout, st.adviseDropping())
+}
+
+func (st *Store) errNoRows() error {
+	return sdk.Errorf(sdk.KindFatal, "", "table %s is empty, as after the schema was copied without its rows. Copy the rows of all its tables, from the same moment as the records. %s", st.t.layout, st.adviseDropping())
+}
+
+func (st *Store) adviseDropping() string {
+	return fmt.Sprintf(`Or drop schema %s, which forgets all positions: a raw table takes no row twice, but one with mode = "append" repeats every row that is read again`, st.t.schema)
 }
