@@ -39,7 +39,7 @@ var contractAttributes = []attribute[*Contract]{
 		return nil
 	}},
 	textAttribute("delimiter", func(c *Contract) *string { return &c.Delimiter }),
-	{"envelope", cty.String, "", func(c *Contract, v cty.Value) error { return oneOf(&c.Envelope, v, "debezium") }},
+	{"envelope", cty.String, "", func(c *Contract, v cty.Value) error { return oneOf(&c.Envelope, v, spec.Debezium, spec.Connect) }},
 	textAttribute("placeholder", func(c *Contract) *string { return &c.Placeholder }),
 	{"decimals", cty.String, "", func(c *Contract, v cty.Value) error { return oneOf(&c.Decimals, v, "base64", "text") }},
 	{"skip_truncate", cty.Bool, "false", func(c *Contract, v cty.Value) error {

@@ -61,7 +61,7 @@ func newBuilder(c *Contract, mode Mode, r *reader) *builder {
 	b := &builder{Contract: c, upsert: mode == Upsert && c.key != nil, reader: r, root: newSlot("", ""), schema: table.Schema(c.table)}
 	b.dialect.Decimals = c.spec.Decimals
 	b.evaluator, b.broken = expr.NewEvaluator(b.variable), brokenRules(c.spec.Rules)
-	if c.debezium() {
+	if c.enveloped() {
 		b.placeholder, b.withholding = newPlaceholder(c.spec.Placeholder), expr.NewEvaluator(b.withheldVariable)
 	}
 	if b.upsert {
@@ -82,7 +82,7 @@ func newBuilder(c *Contract, mode Mode, r *reader) *builder {
 
 func (b *builder) addCell(f *field) {
 	reading := f.reading
-	if b.debezium() && f.origin <= fromEnvelope {
+	if b.enveloped() && f.origin <= fromEnvelope {
 		reading.Dialect, reading.Instants = &b.dialect, !f.inTable()
 	}
 	c := cell{field: f, buffer: column.New(f.Type, reading)}

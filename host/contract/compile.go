@@ -56,18 +56,22 @@ func (c *compiler) checkFormat() {
 	s := &c.spec
 	c.require(slices.Contains([]spec.Format{spec.JSON, spec.CSV, spec.Avro, spec.Protobuf}, s.Format),
 		"format", "Unknown format", "Use json, csv, avro or protobuf.")
-	c.require(s.Envelope == "" || c.debezium() && s.Format != spec.CSV,
-		"envelope", "Unknown envelope", `The only envelope is "debezium", with json, avro or protobuf.`)
+	c.require(s.Envelope == "" || (c.debezium() || s.Envelope == spec.Connect) && s.Format != spec.CSV,
+		"envelope", "Unknown envelope", `Use "debezium" or "connect", with json, avro or protobuf.`)
 	c.require(s.Delimiter == "" || s.Format == spec.CSV && len(s.Delimiter) == 1 && !strings.ContainsAny(s.Delimiter, "\"\r\n"),
 		"delimiter", "Invalid delimiter", `A delimiter is one ASCII character, and needs format = "csv".`)
 	c.require(s.Decimals == "" || s.Decimals == "base64" || s.Decimals == "text",
 		"decimals", "Unknown encoding", `Use "base64" for decimal.handling.mode=precise and "text" for string.`)
 	c.requireEnvelope("decimals", s.Decimals != "")
 	c.requireEnvelope("placeholder", s.Placeholder != "")
-	c.requireEnvelope("skip_truncate", s.SkipTruncate)
+	c.requireDebezium("skip_truncate", s.SkipTruncate)
 }
 
 func (c *compiler) requireEnvelope(attribute string, used bool) {
+	c.require(!used || c.enveloped(), attribute, "No envelope", `This needs envelope = "debezium", or "connect" for flattened events.`)
+}
+
+func (c *compiler) requireDebezium(attribute string, used bool) {
 	c.require(!used || c.debezium(), attribute, "No envelope", `This needs envelope = "debezium".`)
 }
 

@@ -54,7 +54,10 @@ func Compile(s spec.Contract, o Options) (*Contract, Problems) {
 // Table is what a sink must know of c.
 func (c *Contract) Table() sdk.Contract { return c.table }
 
-func (c *Contract) debezium() bool { return c.spec.Envelope == "debezium" }
+func (c *Contract) debezium() bool { return c.spec.Envelope == spec.Debezium }
+
+// enveloped says that values follow the conventions of Kafka Connect and Debezium.
+func (c *Contract) enveloped() bool { return c.spec.Envelope != "" }
 
 func (c *Contract) plainJSON() bool { return c.spec.Format == spec.JSON && c.newDecoder == nil }
 

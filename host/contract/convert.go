@@ -54,7 +54,7 @@ func (s *Set) NewConverter(mode Mode) *Converter {
 // readerFor lets contracts that read alike decode a record once.
 func (cv *Converter) readerFor(c *Contract) *reader {
 	for _, b := range cv.builders {
-		if b.plainJSON() && c.plainJSON() && b.debezium() == c.debezium() {
+		if b.plainJSON() && c.plainJSON() && b.spec.Envelope == c.spec.Envelope {
 			return b.reader
 		}
 	}

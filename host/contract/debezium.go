@@ -31,7 +31,7 @@ func (b *builder) takeChange(event value.Value) *verdict {
 	case "m":
 		return filtered
 	default:
-		return undecoded(fmt.Errorf("not a change event of Debezium: op is %s", op.Brief()))
+		return undecoded(fmt.Errorf("not a change event of Debezium: op is %s. Leave out topics of heartbeats, transactions and schema changes; flattened events need envelope = %q", op.Brief(), spec.Connect))
 	}
 }
 
@@ -50,13 +50,18 @@ func (b *builder) remove(before value.Value) *verdict {
 			return nil
 		}
 		return b.deleteByRecordKey()
-	case slices.ContainsFunc(b.fields, (*field).isOp): // a log of changes can show a delete
+	case slices.ContainsFunc(b.fields, b.showsDelete): // a log of changes can show a delete
 		return b.write(before)
 	}
 	return filtered
 }
 
-func (f *field) isOp() bool { return f.origin == fromEnvelope && slices.Equal(f.path, []string{"op"}) }
+func (b *builder) showsDelete(f *field) bool {
+	if b.debezium() {
+		return f.origin == fromEnvelope && slices.Equal(f.path, []string{"op"})
+	}
+	return f.origin == fromValue && slices.Equal(f.path, []string{spec.DeletedField})
+}
 
 func (b *builder) deleteImage(before value.Value) bool {
 	if before.Kind() != value.Object {

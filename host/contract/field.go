@@ -60,7 +60,7 @@ func (c *compiler) compileField(f *field) {
 	f.source, err = sourceOf(f.Column)
 	c.require(err == nil, "from", "Invalid source", "%v.", err)
 	c.require(f.takes(f.Type), "from", "Invalid source", "A column of type %s cannot hold the record's %s.", f.Type, f.From)
-	c.requireEnvelope("from", f.origin == fromEnvelope)
+	c.requireDebezium("from", f.origin == fromEnvelope)
 	c.compileReading(f)
 	f.program = c.expression("expr", f.Expr, c.table.Columns, f.Type)
 	c.compileChecks(f)

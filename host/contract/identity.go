@@ -15,20 +15,25 @@ var errOutsideIdentity = errors.New("the delete does not carry this column, so t
 // the replica identity, and Debezium fills the other NOT NULL columns with zeros.
 func (b *builder) checkIdentity(before value.Value) *verdict {
 	for _, c := range b.keyInputs() {
-		if !isFiller(before.At(c.path)) || b.reader.root.Field("source").Field("connector").Text() != "postgresql" {
+		if !isFiller(before.At(c.path)) || !b.mayBeOfPostgres() {
 			continue
 		}
-		if key, _ := b.reader.key(); key.Kind() == value.Object && key.At(c.path) == nil && onlyKey(before, key) {
+		if key, _ := b.reader.key(); key.Kind() == value.Object && key.At(c.path) == nil && b.onlyKey(before, key) {
 			return refuse(sdk.RefusedByContract, c.Name, errOutsideIdentity)
 		}
 	}
 	return b.reader.waiting()
 }
 
+func (b *builder) mayBeOfPostgres() bool {
+	return !b.debezium() || b.reader.root.Field("source").Field("connector").Text() == "postgresql"
+}
+
 // onlyKey reports whether a row says nothing beyond the record's key.
-func onlyKey(row, key value.Value) bool {
+func (b *builder) onlyKey(row, key value.Value) bool {
 	for m := range row.Members() {
-		if m.Kind() != value.Null && key.Field(m.Name()) == nil && !isFiller(m) {
+		addedByFlattening := !b.debezium() && strings.HasPrefix(m.Name(), "__")
+		if m.Kind() != value.Null && !addedByFlattening && key.Field(m.Name()) == nil && !isFiller(m) {
 			return false
 		}
 	}

@@ -16,7 +16,7 @@ type reader struct {
 	keyPart    decoded
 	tombstone  bool
 	decoder    value.Decoder
-	debezium   bool
+	envelope   string
 	conditions *expr.Evaluator
 }
 
@@ -31,7 +31,7 @@ type decoded struct {
 }
 
 func newReader(c *Contract, rec *record) *reader {
-	r := &reader{record: rec, decoder: c.decoder(rec), debezium: c.debezium()}
+	r := &reader{record: rec, decoder: c.decoder(rec), envelope: c.spec.Envelope}
 	r.conditions = expr.NewEvaluator(r.variable)
 	return r
 }
@@ -53,16 +53,16 @@ func (r *reader) read() {
 		return
 	}
 	if r.begin(r.serial); r.payload != nil {
-		r.end(r.decoder.Value(&r.tree, r.payload), r.debezium)
+		r.end(r.decoder.Value(&r.tree, r.payload), r.envelope)
 	}
-	r.tombstone = r.payload == nil || r.debezium && r.root.Kind() == value.Null
+	r.tombstone = r.payload == nil || r.envelope != "" && r.root.Kind() == value.Null
 }
 
 func (r *reader) key() (value.Value, error) {
 	k := &r.keyPart
 	if k.of != r.serial {
 		if k.begin(r.serial); r.rawKey() != nil {
-			k.end(r.decoder.Key(&k.tree, r.rawKey()), r.debezium)
+			k.end(r.decoder.Key(&k.tree, r.rawKey()), r.envelope)
 		}
 		if k.err != nil && !errors.Is(k.err, value.ErrPending) {
 			k.err = fmt.Errorf("%w: %w", errKey, k.err)
@@ -90,12 +90,12 @@ func (d *decoded) begin(serial uint64) {
 	d.tree.Reset()
 }
 
-func (d *decoded) end(err error, unwrap bool) {
+func (d *decoded) end(err error, envelope string) {
 	if d.err = err; err == nil {
 		d.err = d.tree.Err()
 	}
 	if d.err == nil {
-		if d.root = d.tree.Root(); unwrap {
+		if d.root = d.tree.Root(); envelope == spec.Debezium || envelope == spec.Connect && d.root.Wrapped() {
 			d.unwrap()
 		}
 	}

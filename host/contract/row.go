@@ -15,8 +15,10 @@ func (b *builder) take() *verdict {
 	switch r := b.reader; {
 	case r.err != nil:
 		return undecoded(r.err)
-	case r.debezium:
+	case b.debezium():
 		return b.takeChange(r.root)
+	case b.enveloped():
+		return b.takeFlat(r.root)
 	default:
 		return b.write(r.root)
 	}
@@ -43,7 +45,7 @@ func (b *builder) settle(v *verdict) *verdict {
 // not want need not fit the columns.
 func (b *builder) judge(row value.Value) *verdict {
 	if !b.root.fits(row.Kind()) {
-		return refuse(sdk.RefusedByContract, "", fmt.Errorf("expected an object, got %s", row.Brief()))
+		return refuse(sdk.RefusedByContract, "", b.noObject(row))
 	}
 	b.hasMore = b.root.fill(row)
 	fault := b.fillCells(false)
@@ -59,6 +61,13 @@ func (b *builder) judge(row value.Value) *verdict {
 		return v
 	}
 	return b.applyRules()
+}
+
+func (b *builder) noObject(row value.Value) error {
+	if row.Kind() == value.Null && b.upsert && !b.enveloped() {
+		return errors.New(`expected an object, got null; if that means a delete, as in Debezium's flattened events, set envelope = "connect"`)
+	}
+	return fmt.Errorf("expected an object, got %s", row.Brief())
 }
 
 func (b *builder) applyFilter() *verdict {

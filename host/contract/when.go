@@ -67,8 +67,14 @@ func (r *reader) variable(i int) expr.Val {
 }
 
 func (b *builder) hasPlaceholder() bool {
-	p, event := b.placeholder, b.reader.root
-	return p != nil && b.reader.err == nil && (p.isIn(event.Field("after")) || p.isIn(event.Field("before")))
+	switch p, root := b.placeholder, b.reader.root; {
+	case p == nil || b.reader.err != nil:
+		return false
+	case b.debezium():
+		return p.isIn(root.Field("after")) || p.isIn(root.Field("before"))
+	default:
+		return p.isIn(root)
+	}
 }
 
 func (p *placeholder) isIn(row value.Value) bool {
@@ -84,6 +90,9 @@ func (p *placeholder) isIn(row value.Value) bool {
 func (b *builder) withheldVariable(i int) expr.Val {
 	if recordVariables[i].Name != "value" {
 		return b.reader.variable(i)
+	}
+	if !b.debezium() {
+		return expr.Partial(b.reader.root, b.placeholder.mark)
 	}
 	return expr.Partial(b.reader.root, func(part value.Value) expr.Val {
 		if (part.Name() == "after" || part.Name() == "before") && b.placeholder.isIn(part) {

@@ -14,11 +14,20 @@ const (
 	Protobuf Format = "protobuf"
 )
 
+// The envelopes: a change event with before and after, and a row as Kafka Connect writes it.
+const (
+	Debezium = "debezium"
+	Connect  = "connect"
+)
+
+// DeletedField marks a flattened change event as a delete.
+const DeletedField = "__deleted"
+
 // Contract says how records become rows.
 type Contract struct {
 	Name, Doc string
 	Format    Format
-	// Envelope is empty or "debezium".
+	// Envelope is empty, Debezium or Connect.
 	Envelope string
 	Schema   Schema
 	// When is the CEL condition under which a record is this contract's.

@@ -90,6 +90,12 @@ func (t *Tree) Copy(v Value) {
 	t.nodes = append(t.nodes, v[1:]...)
 }
 
+// Wrapped reports that v has the fields schema and payload, and no other: a table may have such columns too.
+func (v Value) Wrapped() bool {
+	schema, payload := v.Field("schema"), v.Field("payload")
+	return schema != nil && payload != nil && len(v) == 1+len(schema)+len(payload)
+}
+
 // Described adds the payload of Kafka Connect's JSON, with the logical types that
 // the schema beside it names.
 func (t *Tree) Described(payload, schema Value) {

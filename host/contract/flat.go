@@ -1,0 +1,21 @@
+package contract
+
+import (
+	"github.com/twg-io/twg/host/contract/spec"
+	"github.com/twg-io/twg/host/contract/value"
+)
+
+// oldKeyHeader is on the row that Debezium creates when a key has changed.
+const oldKeyHeader = "__debezium.oldkey"
+
+// takeFlat gives a row of Kafka Connect its outcome. It may be a change event that was flattened.
+func (b *builder) takeFlat(row value.Value) *verdict {
+	b.setDialect(&b.reader.decoded)
+	switch deleted := row.Field(spec.DeletedField); {
+	case deleted.Text() == "true", deleted.Kind() == value.Bool && deleted.Bool():
+		return b.remove(row)
+	case b.reader.header(oldKeyHeader) != nil:
+		return b.settle(b.asNewKey(b.judge(row)))
+	}
+	return b.write(row)
+}
