@@ -18,7 +18,11 @@ var ErrHasSchema = errors.New("the records have a schema in a registry")
 const maxValues = 2 << 20
 
 // row is a decoded record.
-type row struct{ key, value value.Value }
+type row struct {
+	key, value value.Value
+	// updates says that it is known to change an earlier row.
+	updates bool
+}
 
 func (r *Result) decode(s *sample.Sample) (rows []row, err error) {
 	if 2*count(s.Records, hasSchemaID) > count(s.Records, func(r sample.Record) bool { return r.Value != nil }) {
@@ -34,7 +38,7 @@ func (r *Result) decode(s *sample.Sample) (rows []row, err error) {
 			err = cmp.Or(err, fmt.Errorf("%s: %w", record.Where, broken))
 			continue
 		}
-		rows, size = append(rows, row{decodeKey(record.Key), tree.Root()}), size+len(tree.Root())
+		rows, size = append(rows, row{key: decodeKey(record.Key), value: tree.Root()}), size+len(tree.Root())
 	}
 	if len(rows) == 0 {
 		return nil, fmt.Errorf("no record can be read as %s: %w", r.Contract.Format, cmp.Or(err, errors.New("all are tombstones")))

@@ -18,6 +18,8 @@ type Result struct {
 	// they are broken or no objects.
 	Records, Refused int
 	Guesses          []Guess
+	// mirrors says that the records are changes to a table, and their keys its primary key.
+	mirrors bool
 }
 
 // Guess is a choice that the sample did not force. Column is empty if it is about
@@ -75,11 +77,12 @@ func Contract(name string, s *sample.Sample) (*Result, error) {
 }
 
 func (r *Result) addColumn(f *field, schema value.Value) {
+	seen := trimmed(present(f.values))
+	nullable := len(seen) < len(f.values)
 	for _, step := range f.path {
 		schema = declaration(schema, step)
+		nullable = nullable || declaredOptional(schema)
 	}
-	seen := trimmed(present(f.values))
-	nullable := len(seen) < len(f.values) || declaredOptional(schema)
 	if r.Contract.Envelope != "" {
 		seen = slices.DeleteFunc(seen, isUnchanged)
 	}

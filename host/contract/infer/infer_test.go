@@ -51,6 +51,17 @@ const withSchema = `{"schema":{"type":"struct","fields":[{"field":"after","type"
 	`{"field":"kg","type":"bytes","name":"org.apache.kafka.connect.data.Decimal","parameters":{"scale":"3"}}]}]},` +
 	`"payload":{"op":"c","after":{"n":1,"day":19000,"kg":"BNI="}}}`
 
+// described is a row of Kafka Connect with the one field v.
+func described(declaration, v string) string {
+	return `{"schema":{"type":"struct","fields":[{"field":"v",` + declaration + `}]},"payload":{"v":` + v + `}}`
+}
+
+func describedDecimal(precision, scale int, v string) string {
+	return described(fmt.Sprintf(`"name":%q,"parameters":{"connect.decimal.precision":"%d","scale":"%d"}`, value.ConnectDecimal, precision, scale), v)
+}
+
+func created(row string) string { return `{"op":"c","after":` + row + `}` }
+
 var guesses = []struct{ header, records, want, remark string }{
 	{"where", "10115\n01067", "where string", `leading zero of "01067"`},
 	{"code", "1E5\n12E3", "code string", "may be a code"},
@@ -91,6 +102,27 @@ var guesses = []struct{ header, records, want, remark string }{
 	{"", `{"n":1} => {"op":"c","after":{"n":1,"m":1}}` + "\n" + `{"n":1} => {"op":"d","before":{"n":1}}`, "n int64; m int64; key [n]", "Debezium"},
 	{"", `{"op":"c","after":{"price":"1.50"}}`, "price decimal(18,2)", "no schema"},
 	{"", withSchema, "n int32 null; day date; kg decimal(38,3)", "Debezium"},
+	{"", `{"id":1,"t":"10:00:00"} => {"id":1,"t":"10:00:00"}`, "id int64; t time; key [id t]", "records' keys"},
+	{"", `{"id":1,"x":0.5} => ` + created(`{"id":1,"x":0.5}`), "id int64; x float64; key [id x]", "records' keys"},
+	{"", `{"id":1} => ` + created(`{"id":1,"n":1}`) + "\n" + `{"id":2,"n":2} => ` + created(`{"id":2,"n":2}`), "id int64; n int64; key [id n]", "records' keys"},
+	{"", `{"id":1} => ` + created(`{"id":1}`) + "\n" + `{"id":2,"n":2} => ` + created(`{"id":2,"n":2}`), "id int64; n int64 null", `"n" has no column`},
+	{"", `{"id":1,"shard":"a"} => ` + created(`{"id":1}`), "id int64", `"shard" has no column`},
+	{"", created(`{"id":1}`) + "\n" + created(`{"id":1}`), "id int64", "Debezium"},
+	{"", created(`{"id":1}`) + "\n" + `{"op":"u","after":{"id":1}}`, "id int64; key [id]", "a guess"},
+	{"", `{"n":1} => {"id":7,"n":1}` + "\n" + `{"n":1} => null`, "id int64; n int64; key [n]", "Kafka Connect"},
+	{"", `{"id":1,"n":1,"__deleted":"false"}` + "\n" + `{"id":1,"n":null,"__deleted":"true"}`, "id int64; n int64; deleted string /__deleted; key [id]", "Kafka Connect"},
+	{"", `{"n":1} => {"schema":{"type":"struct","name":"db.t.Value"},"payload":{"id":7,"n":1}}`, "id int64; n int64; key [n]", "Kafka Connect"},
+	{"", `{"n":1} => {"schema":{"type":"struct"},"payload":{"id":7,"n":1}}`, "id int64; n int64; key [id]", "Kafka Connect"},
+	{"", `{"schema":"v1","payload":1}`, "schema string; payload int64", ""},
+	{"__deleted", "false", "deleted bool /__deleted", ""},
+	{"", describedDecimal(9, 2, `"MDk="`), "v decimal(9,2)", "Kafka Connect"},
+	{"", describedDecimal(65, 30, "123456789.5"), "v decimal(38,18)", "decimal(65,30)"},
+	{"", describedDecimal(65, 30, "1e-21"), "v decimal(38,21)", "decimal(65,30)"},
+	{"", describedDecimal(65, 30, "1e25"), "v decimal(38,12)", "decimal(65,30)"},
+	{"", describedDecimal(65, 2, "1e50"), "v json", "No decimal"},
+	{"", describedDecimal(12, 4, "1.2345") + "\n" + describedDecimal(10, 2, "1.5"), "v decimal(38,4)", "latest schema's decimal(10,2)"},
+	{"", described(`"name":"io.debezium.time.MicroTime"`, "-1000000"), "v string", "times of a day"},
+	{"", described(`"optional":true,"fields":[{"field":"x","type":"double"}]`, `{"x":1}`), "v_x float64 /v/x null", "spread"},
 }
 
 func TestGuesses(t *testing.T) {

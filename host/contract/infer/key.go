@@ -9,24 +9,53 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-var keyTypes = []sdk.TypeKind{sdk.TypeInt32, sdk.TypeInt64, sdk.TypeString, sdk.TypeUUID, sdk.TypeDecimal, sdk.TypeDate, sdk.TypeTimestamp, sdk.TypeBytes, sdk.TypeBool}
+var keyTypes = []sdk.TypeKind{sdk.TypeInt32, sdk.TypeInt64, sdk.TypeString, sdk.TypeUUID, sdk.TypeDecimal, sdk.TypeDate, sdk.TypeTime, sdk.TypeTimestamp, sdk.TypeBytes, sdk.TypeBool}
 
 // findKey sets a key only on good grounds: an upsert by the wrong one overwrites rows.
 func (r *Result) findKey(fields []*field, rows []row) {
+	if parts := newestKey(rows); r.mirrors && len(parts) > 0 {
+		r.takeSourceKey(fields, parts)
+		return
+	}
 	var eligible []*field
 	for i, c := range r.Contract.Columns {
 		if !c.Nullable && slices.Contains(keyTypes, c.Type.Kind) {
 			eligible = append(eligible, fields[i])
 		}
 	}
-	r.chooseKey(recordKey(eligible, rows), r.candidates(eligible))
+	r.chooseKey(recordKey(eligible, rows), candidates(eligible, rows))
+}
+
+func newestKey(rows []row) (parts []string) {
+	for i := len(rows) - 1; i >= 0 && parts == nil; i-- {
+		parts, _ = memberNames([]value.Value{rows[i].key})
+	}
+	return parts
+}
+
+// takeSourceKey sets the whole key or none: by a part of it, rows would replace each other.
+func (r *Result) takeSourceKey(fields []*field, parts []string) {
+	var key []string
+	for _, part := range parts {
+		i := slices.IndexFunc(fields, func(f *field) bool { return slices.Equal(f.path, []string{part}) })
+		if i < 0 || !canBeKey(r.Contract.Columns[i].Column) {
+			r.guess("", fmt.Sprintf("An upsert needs a primary_key with all that the records' keys hold: %+q. %+q has no column that is required and of a plain type.", parts, part))
+			return
+		}
+		key = append(key, fields[i].name)
+	}
+	r.chooseKey(key, nil)
+}
+
+func canBeKey(c sdk.Column) bool {
+	return !c.Nullable && c.Type.Kind != sdk.TypeJSON && c.Type.Kind != sdk.TypeList
 }
 
 // chooseKey prefers a record's own id to its key, which often only picks the partition.
 func (r *Result) chooseKey(key, candidates []string) {
 	own := slices.IndexFunc(candidates, func(name string) bool { return name == "id" || name == strings.TrimSuffix(r.Contract.Name, "s")+"_id" })
 	switch list := strings.Join(candidates, ", "); {
-	case len(key) > 0 && (own < 0 || r.Contract.Envelope != "" || slices.Contains(key, candidates[own])):
+	case len(key) > 0 && (own < 0 || r.mirrors || slices.Contains(key, candidates[own])):
 		r.Contract.PrimaryKey = key
 		r.guess("", "The primary key is what the records' keys hold. An upsert keeps one row for each; an append keeps all.")
 	case own >= 0:
@@ -68,19 +97,22 @@ func appendCopy(names []string, fields []*field, key *field) []string {
 
 func spell(v value.Value) string { return strings.Trim(string(v.AppendJSON(nil)), `"`) }
 
-func (r *Result) candidates(fields []*field) (candidates []string) {
+func candidates(fields []*field, rows []row) (candidates []string) {
 	for _, f := range fields {
-		if keyName.MatchString(f.name) && (unique(f.values) || r.Contract.Envelope != "") {
+		if keyName.MatchString(f.name) && unique(f, rows) {
 			candidates = append(candidates, f.name)
 		}
 	}
 	return candidates
 }
 
-func unique(values []value.Value) bool {
+func unique(f *field, rows []row) bool {
 	seen := map[string]bool{}
-	for _, v := range values {
+	for i, v := range f.values {
+		if seen[spell(v)] && !rows[i].updates {
+			return false
+		}
 		seen[spell(v)] = true
 	}
-	return len(seen) == len(values)
+	return true
 }

@@ -10,8 +10,6 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-const debezium = "debezium"
-
 // messages names the kinds of record that s describes.
 func (s *schema) messages() []string {
 	switch s.format {
@@ -43,7 +41,7 @@ func columnOf(selected interface{ Column() sdk.Column }, err error) (sdk.Column,
 
 // columns are those of a contract that leaves them to its schema.
 func columns(c spec.Contract, whole sdk.Column) ([]spec.Column, error) {
-	if c.Envelope == debezium {
+	if c.Envelope == spec.Debezium {
 		if !isEnvelope(whole) {
 			return nil, errors.New(`it has no fields "before", "after" and "op", so it is no Debezium envelope`)
 		}

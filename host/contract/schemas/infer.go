@@ -32,7 +32,9 @@ func Infer(ctx context.Context, name string, from spec.Schema) (c spec.Contract,
 		return c, nil, err
 	}
 	if c.Doc = whole.Doc; isEnvelope(whole) {
-		c.Envelope = debezium
+		c.Envelope = spec.Debezium
+	} else if fieldOf(whole, spec.DeletedField) != nil {
+		c.Envelope = spec.Connect
 	}
 	c.Columns, err = columns(c, whole)
 	return c, slices.Concat(notes, inferKey(ctx, &c), typeNotes(c.Columns)), err
