@@ -6,20 +6,18 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// parsedFromJSON are the types of pgvector and PostGIS whose input is JSON, each with the
-// contract's type for it. Others, such as tsvector, would take JSON and make nonsense of it.
-var parsedFromJSON = map[string]string{"vector": "list(float32)", "halfvec": "list(float32)", "geometry": "json"}
+// VectorValues is the contract's type, beside string, that fills a vector.
+const VectorValues = "list(float32)"
 
-// ParsedFrom is the contract's type, other than string, that can fill t. It is empty if there is none.
-func (t Type) ParsedFrom() string {
-	if t.Category != "U" {
-		return ""
-	}
-	return parsedFromJSON[t.Name[strings.LastIndexByte(t.Name, '.')+1:]]
+// Vector reports that t is one of pgvector's types, whose input is a JSON list. PostGIS would take
+// JSON too, but reads a null coordinate as 0, and some documents crash the server.
+func (t Type) Vector() bool {
+	name := t.Name[strings.LastIndexByte(t.Name, '.')+1:]
+	return t.Category == "U" && (name == "vector" || name == "halfvec")
 }
 
 func toParsed(from sdk.Type, to Type) Encoder {
-	if from.String() == to.ParsedFrom() {
+	if to.Vector() && from.String() == VectorValues {
 		return toJSON(from, to)
 	}
 	return only(from, sdk.TypeString, appendString)

@@ -23,15 +23,16 @@ func TestTypedKeysAreComparedAsTheirIndexDoes(t *testing.T) {
 		filler = append(filler, del(nil, nil, fmt.Sprint(i)), put(100+i, 0, fmt.Sprint("x", i)))
 	}
 	for name, c := range map[string]struct{ table, want string }{
-		"the column's":   {`(note text collate "No case" primary key)`, caseless},
-		"a wider one":    {`(note text); create unique index on $T (note collate "No case")`, caseless},
-		"a narrower one": {`(note varchar collate "No case"); create unique index on $T (note collate "C")`, exact},
-		"citext":         {`(note "Off path".citext primary key)`, caseless},
-		"a domain":       {`(note email primary key)`, caseless},
-		"partitioned":    {`(note email primary key) partition by range (note); create table $T_all partition of $T default`, caseless},
-		"ltree":          {`(note "Off path".ltree primary key)`, exact},
-		"own operators":  {`(note text); create unique index on $T (note caseless)`, caseless},
-		"both":           {`(note text primary key); create unique index on $T (note collate "No case") include (note)`, caseless},
+		"the column's":    {`(note text collate "No case" primary key)`, caseless},
+		"a wider one":     {`(note text); create unique index on $T (note collate "No case")`, caseless},
+		"a narrower one":  {`(note varchar collate "No case"); create unique index on $T (note collate "C")`, exact},
+		"citext":          {`(note "Off path".citext primary key)`, caseless},
+		"citext and text": {`(note email primary key); create unique index on $T (note text_ops)`, caseless},
+		"a domain":        {`(note email primary key)`, caseless},
+		"partitioned":     {`(note email primary key) partition by range (note); create table $T_all partition of $T default`, caseless},
+		"ltree":           {`(note "Off path".ltree primary key)`, exact},
+		"own operators":   {`(note text); create unique index on $T (note caseless)`, caseless},
+		"both":            {`(note text primary key); create unique index on $T (note collate "No case") include (note)`, caseless},
 	} {
 		for _, more := range [][]event{nil, filler} {
 			r.sub(fmt.Sprint(name, " beside ", len(more)), func(r *typedRig) {
@@ -67,4 +68,28 @@ func TestTypedKeyWithACollationThatTheRoleMayNotName(t *testing.T) {
 	r.contracts[0].PrimaryKey, r.dsn = []string{"note"}, as.dsn
 	r.start().write(0, put(1, 1, "a"), put(2, 2, "b"), del(nil, nil, "a"))
 	r.want(amounts, "2|2")
+}
+
+func TestTypedDeleteSparesAKeyThatTheIndexTellsApart(t *testing.T) {
+	r := newTypedRig(t, "upsert", "create extension citext; create table orders (note citext); create unique index on orders (note text_ops)")
+	r.contracts[0].PrimaryKey = []string{"note"}
+	r.start().write(0, put(1, 1, "A"), put(2, 2, "a"), del(nil, nil, "a"))
+	r.want(amounts, "1|1")
+}
+
+func TestTypedKeysOfEveryTypeAreDeleted(t *testing.T) {
+	r := newTypedRig(t, "upsert", "create type mood as enum ('glad'); create domain temper as mood")
+	for typ, key := range map[string]string{
+		"mood": "glad", "temper": "glad", "varchar(3)": "a", "char(3)": "a", "cidr": "10.0.0.0/8", "int4range": "[1,2]", "interval": "P1D", "bit(2)": "10", "jsonb": "a",
+	} {
+		r.sub(typ, func(r *typedRig) {
+			r.contracts[0].PrimaryKey = []string{"note"}
+			r.query("create table $T (note " + typ + " primary key)")
+			h := r.start()
+			h.write(0, put(1, 1, key))
+			r.want(amounts, "1|1")
+			h.write(1, del(nil, nil, key))
+			r.want(amounts, "")
+		})
+	}
 }

@@ -68,35 +68,26 @@ func TestTypedIntervalsRangesAndBits(t *testing.T) {
 	r.refusesToStart("is no type for string")
 }
 
-// standInSQL makes a type that keeps the JSON it is given. The server has neither pgvector nor PostGIS.
+// standInSQL makes a type that keeps the JSON it is given. The server has no pgvector.
 const standInSQL = `create type ext.NAME;
 	create function NAME_in(cstring) returns ext.NAME strict language internal as 'json_in';
 	create function NAME_out(ext.NAME) returns cstring strict language internal as 'json_out';
 	create type ext.NAME (input = NAME_in, output = NAME_out);
 	create table $T (note ext.NAME)`
 
-func TestTypedVectorsAndGeometriesAreSentAsJSON(t *testing.T) {
+func TestTypedVectorsAreSentAsJSON(t *testing.T) {
 	r := newTypedRig(t, "append", "create schema ext")
-	const point = `{"type":"Point","coordinates":[1,2]}`
-	for typ, c := range map[string]struct {
-		from  sdk.Type
-		value any
-		want  string
-	}{
-		"vector":   {listOf(kind("float32")), []any{0.1, -1e-7}, "[0.1,-1e-07]"},
-		"halfvec":  {listOf(kind("float32")), []any{1.0}, "[1]"},
-		"geometry": {kind("json"), point, point},
-	} {
+	for _, typ := range []string{"vector", "halfvec"} {
 		r.sub(typ, func(r *typedRig) {
 			r.query(strings.ReplaceAll(standInSQL, "NAME", typ))
 			r.contracts[0].Columns[2].Type = listOf(kind("float64"))
-			r.refusesToStart("Give it the type " + c.from.String())
-			r.contracts[0].Columns[2].Type = c.from
-			r.start().write(0, put(1, 1, c.value))
-			r.want("select note from $T", c.want)
+			r.refusesToStart("Give it the type list(float32)")
+			r.contracts[0].Columns[2].Type = listOf(kind("float32"))
+			r.start().write(0, put(1, 1, []any{0.1, -1e-7}))
+			r.want("select note from $T", "[0.1,-1e-07]")
 		})
 	}
 	r.query("create table $T (note tsvector)")
-	r.contracts[0].Columns[2].Type = kind("json")
-	r.refusesToStart("is no type for json")
+	r.contracts[0].Columns[2].Type = listOf(kind("float32"))
+	r.refusesToStart("it takes a string")
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgtype"
 
+	"github.com/twg-io/twg/plugins/postgres/copyvalue"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -22,8 +23,11 @@ func (t *target) alterSQL(c *column, change string) string {
 }
 
 func (t *target) wrongType(c *column, values, want string) string {
-	if from := c.typ.ParsedFrom(); from != "" {
-		return fmt.Sprintf("Column %s is %s, which is no type for %s. Give it the type %s in the contract.", quote(c.name), c.declared, values, from)
+	if c.typ.Vector() {
+		return fmt.Sprintf("Column %s is %s, which is no type for %s. Give it the type %s in the contract.", quote(c.name), c.declared, values, copyvalue.VectorValues)
+	}
+	if c.typ.Parsed() {
+		values += " (it takes a string)"
 	}
 	return t.adviseType(c, fmt.Sprintf("is %s, which is no type for %s", c.declared, values), want)
 }

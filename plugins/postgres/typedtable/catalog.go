@@ -36,7 +36,7 @@ type column struct {
 	folded bool
 	// collate is the clause of a key whose index has another collation.
 	collate string
-	// equals is the operator of a key, unless that is the server's own =.
+	// equals is the operator of a key's index, if the role may name it.
 	equals string
 }
 

@@ -58,14 +58,14 @@ const keyCollationsSQL = `with key as (select indkey::int2[], indcollation::oid[
 	where attrelid = $1 and attcollation <> id and (has_schema_privilege(collnamespace, 'usage')
 		or exists (select from pg_collation where oid in (id, attcollation) and not collisdeterministic))`
 
-// keyOperatorsSQL lists the equality operators that the key's indexes have from an extension.
-// Where the search path does not lead to that, a bare = is another type's, or none.
+// keyOperatorsSQL lists the equality operators of the key's indexes. Those of extensions come last, since
+// they may take more for equal. A bare = depends on the search path, and can be another type's.
 const keyOperatorsSQL = `with key as (select indkey::int2[], indclass::oid[] ` + keyIndexesSQL + `)
-	select attname::text, format('operator(%s.%s)', oprnamespace::regnamespace, oprname)
+	select attname::text, format('operator(%s.%s)', oprnamespace::regnamespace, oprname), oprnamespace <> 'pg_catalog'::regnamespace
 	from key, unnest(indkey, indclass) k (attnum, id) join pg_attribute using (attnum) join pg_opclass c on c.oid = id
 		join pg_amop on (amopfamily, amoplefttype, amoprighttype, amopstrategy) = (opcfamily, opcintype, opcintype, 3)
 		join pg_operator o on o.oid = amopopr
-	where attrelid = $1 and oprnamespace <> 'pg_catalog'::regnamespace and has_schema_privilege(oprnamespace, 'usage')`
+	where attrelid = $1 and has_schema_privilege(oprnamespace, 'usage') order by 3`
 
 // followIndex has keys compared as their index does. Otherwise a delete could not use
 // it, and might find other rows than an upsert.
@@ -88,10 +88,10 @@ func (r *relation) readCollations(rows pgx.Rows) error {
 }
 
 func (r *relation) readOperators(rows pgx.Rows) error {
-	var name, equals string
-	_, err := pgx.ForEachRow(rows, []any{&name, &equals}, func() error {
-		if c := r.column(name); c != nil {
-			c.equals, c.folded = equals, true
+	var is column
+	_, err := pgx.ForEachRow(rows, []any{&is.name, &is.equals, &is.folded}, func() error {
+		if c := r.column(is.name); c != nil {
+			c.equals, c.folded = is.equals, c.folded || is.folded
 		}
 		return nil
 	})
