@@ -14,7 +14,7 @@ func (b *builder) takeFlat(row value.Value) *verdict {
 	switch deleted := row.Field(spec.DeletedField); {
 	case deleted.Text() == "true", deleted.Kind() == value.Bool && deleted.Bool():
 		return b.remove(row)
-	case b.reader.header(oldKeyHeader) != nil:
+	case b.reader.header(oldKeyHeader) != nil, row.Field("__op").Text() == "c":
 		return b.settle(b.asNewKey(b.judge(row)))
 	}
 	return b.write(row)

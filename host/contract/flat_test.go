@@ -49,6 +49,7 @@ func TestFlattenedEventsKeepUnchangedValues(t *testing.T) {
 	s.Placeholder = "??"
 	expect(t, setOf(s), Upsert, `
 		{"id":1,"s":"??"} -> 1 unchanged
+		{"id":2,"s":"??","__op":"c"} -> !contract(primary_key)
 		__debezium.oldkey={"id":1} @ {"id":2,"s":"a"} -> 2 "a"
 		__debezium.oldkey={"id":1} @ {"id":2,"s":"??"} -> !contract(primary_key)`)
 	s.When = `value.id == 1 || value.s != "a"`

@@ -20,7 +20,7 @@ func (r *Result) unwrap(rows []row) (_ []row, schema value.Value) {
 	if len(images) == 0 || 2*events <= count(rows, func(r row) bool { return r.value.Kind() != value.Null }) {
 		return r.unwrapFlat(rows)
 	}
-	r.Contract.Envelope, r.mirrors = spec.Debezium, true
+	r.Contract.Envelope = spec.Debezium
 	r.guess("", `These are change events of Debezium; the columns are those of "after". Use mode = "upsert" to mirror the table.`)
 	for _, row := range slices.Backward(rows) {
 		if schema = declaration(row.value.Field("schema"), "after"); schema != nil {
@@ -32,13 +32,16 @@ func (r *Result) unwrap(rows []row) (_ []row, schema value.Value) {
 }
 
 func imagesOf(rows []row, image string) (images []row, events int) {
+	deleted := false
 	for _, r := range rows {
 		event := payloadOf(r.value)
 		if !isChange(event) {
 			continue
 		}
+		op := event.Field("op").Text()
+		deleted = deleted || op == "d" || op == "t"
 		if events++; event.Field(image).Kind() == value.Object {
-			images = append(images, row{payloadOf(r.key), event.Field(image), event.Field("op").Text() == "u"})
+			images = append(images, row{payloadOf(r.key), event.Field(image), op == "u" || deleted})
 		}
 	}
 	return images, events

@@ -20,8 +20,8 @@ const maxValues = 2 << 20
 // row is a decoded record.
 type row struct {
 	key, value value.Value
-	// updates says that it is known to change an earlier row.
-	updates bool
+	// repeats says that it may have an earlier row's primary key.
+	repeats bool
 }
 
 func (r *Result) decode(s *sample.Sample) (rows []row, err error) {

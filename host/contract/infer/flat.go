@@ -2,7 +2,6 @@ package infer
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/twg-io/twg/host/contract/spec"
 	"github.com/twg-io/twg/host/contract/value"
@@ -11,12 +10,13 @@ import (
 // unwrapFlat is unwrap for Kafka Connect's rows. Other records stay as they are.
 func (r *Result) unwrapFlat(rows []row) (_ []row, schema value.Value) {
 	payloads, schema := payloadsOf(rows)
-	flattened := slices.ContainsFunc(payloads, row.isFlattened) || strings.HasSuffix(schema.Field("name").Text(), ".Value")
-	payloads = slices.DeleteFunc(payloads, row.deletes)
+	flattened := slices.ContainsFunc(payloads, row.isFlattened)
+	payloads = slices.DeleteFunc(payloads, row.isNull)
+	flattened = flattened || all(payloads, func(r row) bool { return r.value.Field(spec.DeletedField).Kind() == value.String })
 	if r.Contract.Format != spec.JSON || !slices.ContainsFunc(payloads, row.isObject) || !flattened && 2*count(rows, row.isDescribed) <= len(rows) {
 		return rows, nil
 	}
-	r.Contract.Envelope, r.mirrors = spec.Connect, flattened
+	r.Contract.Envelope = spec.Connect
 	r.guess("", `Taken for rows of Kafka Connect. With mode = "upsert", a null or a true __deleted deletes its key.`)
 	if schema == nil {
 		r.guess("", noSchema)
@@ -32,7 +32,8 @@ func payloadsOf(rows []row) (payloads []row, newest value.Value) {
 		if r.value.Wrapped() && (r.isDescribed() || r.value.Field("schema").Kind() == value.Null) {
 			r.value = payloadOf(r.value)
 		}
-		payloads = append(payloads, row{key: payloadOf(r.key), value: r.value})
+		repeats := r.value.Field("__op").Text() == "u" || r.value.Field(spec.DeletedField).Text() == "true"
+		payloads = append(payloads, row{payloadOf(r.key), r.value, repeats})
 	}
 	return payloads, newest
 }
@@ -41,11 +42,9 @@ func (r row) isDescribed() bool {
 	return r.value.Wrapped() && r.value.Field("schema").Field("type").Text() == "struct"
 }
 
-// isFlattened looks for either way in which Debezium's transform tells of deletes.
+// isFlattened recognizes a placeholder, and a delete as Debezium's transform writes it by default.
 func (r row) isFlattened() bool {
-	return r.value.Field(spec.DeletedField) != nil || r.value.Kind() == value.Null && r.key.Kind() == value.Object
+	return slices.ContainsFunc(slices.Collect(r.value.Members()), isUnchanged) || r.isNull() && r.key.Kind() == value.Object
 }
 
-func (r row) deletes() bool {
-	return r.value.Kind() == value.Null || spell(r.value.Field(spec.DeletedField)) == "true"
-}
+func (r row) isNull() bool { return r.value.Kind() == value.Null }

@@ -18,8 +18,6 @@ type Result struct {
 	// they are broken or no objects.
 	Records, Refused int
 	Guesses          []Guess
-	// mirrors says that the records are changes to a table, and their keys its primary key.
-	mirrors bool
 }
 
 // Guess is a choice that the sample did not force. Column is empty if it is about

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/twg-io/twg/host/contract/spec"
 	"github.com/twg-io/twg/host/contract/value"
 	"github.com/twg-io/twg/sdk"
 )
@@ -13,17 +14,17 @@ var keyTypes = []sdk.TypeKind{sdk.TypeInt32, sdk.TypeInt64, sdk.TypeString, sdk.
 
 // findKey sets a key only on good grounds: an upsert by the wrong one overwrites rows.
 func (r *Result) findKey(fields []*field, rows []row) {
-	if parts := newestKey(rows); r.mirrors && len(parts) > 0 {
-		r.takeSourceKey(fields, parts)
-		return
-	}
 	var eligible []*field
 	for i, c := range r.Contract.Columns {
 		if !c.Nullable && slices.Contains(keyTypes, c.Type.Kind) {
 			eligible = append(eligible, fields[i])
 		}
 	}
-	r.chooseKey(recordKey(eligible, rows), candidates(eligible, rows))
+	if parts := newestKey(rows); r.Contract.Envelope == "" || parts == nil {
+		r.chooseKey(recordKey(eligible, rows), candidates(eligible, rows))
+	} else if key := r.sourceKey(fields, parts); key != nil {
+		r.chooseKey(key, candidates(eligible, rows))
+	}
 }
 
 func newestKey(rows []row) (parts []string) {
@@ -33,18 +34,17 @@ func newestKey(rows []row) (parts []string) {
 	return parts
 }
 
-// takeSourceKey sets the whole key or none: by a part of it, rows would replace each other.
-func (r *Result) takeSourceKey(fields []*field, parts []string) {
-	var key []string
+// sourceKey is the whole key or none: by a part of it, rows would replace each other.
+func (r *Result) sourceKey(fields []*field, parts []string) (key []string) {
 	for _, part := range parts {
 		i := slices.IndexFunc(fields, func(f *field) bool { return slices.Equal(f.path, []string{part}) })
 		if i < 0 || !canBeKey(r.Contract.Columns[i].Column) {
 			r.guess("", fmt.Sprintf("An upsert needs a primary_key with all that the records' keys hold: %+q. %+q has no column that is required and of a plain type.", parts, part))
-			return
+			return nil
 		}
 		key = append(key, fields[i].name)
 	}
-	r.chooseKey(key, nil)
+	return key
 }
 
 func canBeKey(c sdk.Column) bool {
@@ -55,7 +55,7 @@ func canBeKey(c sdk.Column) bool {
 func (r *Result) chooseKey(key, candidates []string) {
 	own := slices.IndexFunc(candidates, func(name string) bool { return name == "id" || name == strings.TrimSuffix(r.Contract.Name, "s")+"_id" })
 	switch list := strings.Join(candidates, ", "); {
-	case len(key) > 0 && (own < 0 || r.mirrors || slices.Contains(key, candidates[own])):
+	case len(key) > 0 && (own < 0 || r.Contract.Envelope == spec.Debezium || slices.Contains(key, candidates[own])):
 		r.Contract.PrimaryKey = key
 		r.guess("", "The primary key is what the records' keys hold. An upsert keeps one row for each; an append keeps all.")
 	case own >= 0:
@@ -109,7 +109,7 @@ func candidates(fields []*field, rows []row) (candidates []string) {
 func unique(f *field, rows []row) bool {
 	seen := map[string]bool{}
 	for i, v := range f.values {
-		if seen[spell(v)] && !rows[i].updates {
+		if seen[spell(v)] && !rows[i].repeats {
 			return false
 		}
 		seen[spell(v)] = true

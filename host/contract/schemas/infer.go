@@ -12,6 +12,7 @@ import (
 	"github.com/twg-io/twg/host/contract/derive"
 	"github.com/twg-io/twg/host/contract/registry"
 	"github.com/twg-io/twg/host/contract/spec"
+	"github.com/twg-io/twg/sdk"
 )
 
 var fileFormats = map[string]spec.Format{".avsc": spec.Avro, ".proto": spec.Protobuf, ".json": spec.JSON}
@@ -33,11 +34,18 @@ func Infer(ctx context.Context, name string, from spec.Schema) (c spec.Contract,
 	}
 	if c.Doc = whole.Doc; isEnvelope(whole) {
 		c.Envelope = spec.Debezium
-	} else if fieldOf(whole, spec.DeletedField) != nil {
+	} else if s.isFlattened(whole) {
 		c.Envelope = spec.Connect
 	}
 	c.Columns, err = columns(c, whole)
 	return c, slices.Concat(notes, inferKey(ctx, &c), typeNotes(c.Columns)), err
+}
+
+// isFlattened also goes by the name that Debezium gives a row: prefix.schema.table.Value.
+func (s *schema) isFlattened(whole sdk.Column) bool {
+	names, deleted := s.messages(), fieldOf(whole, spec.DeletedField)
+	return deleted != nil && deleted.Type.Kind == sdk.TypeString ||
+		s.format == spec.Avro && len(names) == 1 && strings.HasSuffix(names[0], ".Value") && strings.Count(names[0], ".") >= 3
 }
 
 func open(ctx context.Context, from spec.Schema) (*schema, error) {

@@ -126,6 +126,20 @@ func TestInferFindsTheEnvelopeAndTheKey(t *testing.T) {
 	w.expect(w.values(change+"\x00\x02\x02\x02\x01\x02c", change+"\x02\x04\x00\x00\x02d"), `1 "1969-12-31" null`, "delete 2 null null")
 }
 
+func TestInferRecognizesFlattenedEvents(t *testing.T) {
+	w := &world{T: t}
+	for text, want := range map[string]string{
+		record("shop.public.orders.Value", idField):                               spec.Connect,
+		record("Order", idField, `{"name":"__deleted","type":["null","string"]}`): spec.Connect,
+		record("Order", idField, `{"name":"__deleted","type":"boolean"}`):         "",
+		record("com.shop.Value", idField):                                         "",
+	} {
+		if c, _, err := Infer(t.Context(), "a", spec.Schema{File: w.file("a.avsc", text)}); err != nil || c.Envelope != want {
+			t.Errorf("%s: envelope %q, %v", text, c.Envelope, err)
+		}
+	}
+}
+
 func TestProblemsNameTheirAttribute(t *testing.T) {
 	w := &world{T: t}
 	w.register("t-value", "", `"int"`)
