@@ -93,3 +93,14 @@ func TestTypedKeysOfEveryTypeAreDeleted(t *testing.T) {
 		})
 	}
 }
+
+func TestTypedKeysThatAnOperatorEquatesKeepTheirOrder(t *testing.T) {
+	r := newTypedRig(t, "upsert", caselessOperators, "create table orders (note text); create unique index on orders (note caseless)")
+	r.contracts[0].PrimaryKey = []string{"note"}
+	events := []event{put(1, 1, "a"), del(nil, nil, "A"), del(nil, nil, "b"), put(2, 2, "B")}
+	for i := range 70 {
+		events = append(events, put(100+i, 0, fmt.Sprint(i)))
+	}
+	r.start().write(0, events...)
+	r.want("select id from $T where id < 100", "2")
+}
