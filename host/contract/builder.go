@@ -83,7 +83,7 @@ func newBuilder(c *Contract, mode Mode, r *reader) *builder {
 func (b *builder) addCell(f *field) {
 	reading := f.reading
 	if b.enveloped() && f.origin <= fromEnvelope {
-		reading.Dialect, reading.Instants = &b.dialect, !f.inTable()
+		reading.Dialect, reading.Instants = &b.dialect, !f.inTable() || b.addedByFlattening(f.path...)
 	}
 	c := cell{field: f, buffer: column.New(f.Type, reading)}
 	if f.origin == fromValue {

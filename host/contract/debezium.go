@@ -60,7 +60,7 @@ func (b *builder) showsDelete(f *field) bool {
 	if b.debezium() {
 		return f.origin == fromEnvelope && slices.Equal(f.path, []string{"op"})
 	}
-	return f.origin == fromValue && slices.Equal(f.path, []string{spec.DeletedField})
+	return f.origin == fromValue && len(f.path) == 1 && (f.path[0] == spec.DeletedField || f.path[0] == spec.OpField)
 }
 
 func (b *builder) deleteImage(before value.Value) bool {

@@ -1,6 +1,8 @@
 package contract
 
 import (
+	"strings"
+
 	"github.com/twg-io/twg/host/contract/spec"
 	"github.com/twg-io/twg/host/contract/value"
 )
@@ -14,8 +16,13 @@ func (b *builder) takeFlat(row value.Value) *verdict {
 	switch deleted := row.Field(spec.DeletedField); {
 	case deleted.Text() == "true", deleted.Kind() == value.Bool && deleted.Bool():
 		return b.remove(row)
-	case b.reader.header(oldKeyHeader) != nil, row.Field("__op").Text() == "c":
+	case b.reader.header(oldKeyHeader) != nil, row.Field(spec.OpField).Text() == "c":
 		return b.settle(b.asNewKey(b.judge(row)))
 	}
 	return b.write(row)
+}
+
+// addedByFlattening reports that a path leads to one of Debezium's own fields, and not to the table's.
+func (c *Contract) addedByFlattening(path ...string) bool {
+	return c.spec.Envelope == spec.Connect && len(path) == 1 && strings.HasPrefix(path[0], "__")
 }

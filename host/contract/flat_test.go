@@ -63,3 +63,17 @@ func TestEachEnvelopeReadsARecordItsOwnWay(t *testing.T) {
 	first.Name, first.When = "first", "has(value.id)"
 	expect(t, setOf(first, flattened("id int32")), Upsert, `{"schema":{},"payload":{"id":4}} -> 4`)
 }
+
+func TestFieldsThatFlatteningAddsKeepTheirMeaning(t *testing.T) {
+	expect(t, setOf(flattened("id int32", "op string; from /__op")), Append, `{"id":1,"__op":"d","__deleted":"true"} -> 1 "d"`)
+	const clock = " timestamp(ms,local); unit ms; zone Asia/Tokyo"
+	expect(t, setOf(flattened("at"+clock, "__ts_ms"+clock)), Append, `{"at":0,"__ts_ms":0} -> "1970-01-01T00:00:00" "1970-01-01T09:00:00"`)
+}
+
+func TestOnlyATombstoneDeletesWhereWhenNeedsTheOldRow(t *testing.T) {
+	s := flattened("id int32")
+	s.When = `value.kind == "a"`
+	expect(t, setOf(s), Upsert, `
+		{"id":1} => {"id":1,"kind":"","__deleted":"true"} -> !no contract's when
+		{"id":1} => tombstone -> delete 1`)
+}

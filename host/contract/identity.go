@@ -32,8 +32,7 @@ func (b *builder) mayBeOfPostgres() bool {
 // onlyKey reports whether a row says nothing beyond the record's key.
 func (b *builder) onlyKey(row, key value.Value) bool {
 	for m := range row.Members() {
-		addedByFlattening := !b.debezium() && strings.HasPrefix(m.Name(), "__")
-		if m.Kind() != value.Null && !addedByFlattening && key.Field(m.Name()) == nil && !isFiller(m) {
+		if m.Kind() != value.Null && !b.addedByFlattening(m.Name()) && key.Field(m.Name()) == nil && !isFiller(m) {
 			return false
 		}
 	}

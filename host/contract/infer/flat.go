@@ -32,7 +32,7 @@ func payloadsOf(rows []row) (payloads []row, newest value.Value) {
 		if r.value.Wrapped() && (r.isDescribed() || r.value.Field("schema").Kind() == value.Null) {
 			r.value = payloadOf(r.value)
 		}
-		repeats := r.value.Field("__op").Text() == "u" || r.value.Field(spec.DeletedField).Text() == "true"
+		repeats := r.value.Field(spec.OpField).Text() == "u" || r.value.Field(spec.DeletedField).Text() == "true"
 		payloads = append(payloads, row{payloadOf(r.key), r.value, repeats})
 	}
 	return payloads, newest

@@ -20,8 +20,11 @@ const (
 	Connect  = "connect"
 )
 
-// DeletedField marks a flattened change event as a delete.
-const DeletedField = "__deleted"
+// The fields by which a flattened change event tells its operation.
+const (
+	DeletedField = "__deleted"
+	OpField      = "__op"
+)
 
 // Contract says how records become rows.
 type Contract struct {
