@@ -18,7 +18,7 @@ func (f *checkedFile) checkFormats(p *checkedPipeline) {
 		delivered = spec.JSON
 	}
 	for _, c := range p.Contracts {
-		if expected := cmp.Or(c.Format, spec.JSON); expected != delivered {
+		if expected := cmp.Or(c.Format, spec.JSON); expected != delivered && expected != spec.String && expected != spec.Bytes {
 			f.diags = append(f.diags, p.Source.Problem("Source and contract differ in format",
 				fmt.Sprintf("The source delivers %s, and contract %q reads %s. Set format = %[1]q in the contract.", delivered, c.Name, expected)))
 		}

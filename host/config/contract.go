@@ -27,7 +27,14 @@ type part struct{ kind, name string }
 
 var contractAttributes = []attribute[*Contract]{
 	{"format", cty.String, "json", func(c *Contract, v cty.Value) error {
-		return oneOf(&c.Format, v, spec.JSON, spec.CSV, spec.Avro, spec.Protobuf)
+		return oneOf(&c.Format, v, spec.Formats...)
+	}},
+	{"key_format", cty.String, "", func(c *Contract, v cty.Value) error { return oneOf(&c.Keys.Format, v, spec.Primitives...) }},
+	{"key_window", cty.String, "", func(c *Contract, v cty.Value) error {
+		return oneOf(&c.Keys.Window, v, spec.TimeWindow, spec.SessionWindow)
+	}},
+	{"tombstones", cty.String, "", func(c *Contract, v cty.Value) error {
+		return oneOf(&c.Tombstones, v, spec.FilterTombstones, spec.RefuseTombstones, spec.RowTombstones)
 	}},
 	textAttribute("doc", func(c *Contract) *string { return &c.Doc }),
 	{"primary_key", cty.DynamicPseudoType, "", func(c *Contract, v cty.Value) error { return setNames(&c.PrimaryKey, v) }},

@@ -51,12 +51,15 @@ func (l *lines) addIf(wanted bool, name, expr string) {
 
 func contractLines(c spec.Contract) (l lines) {
 	l.text("format", string(c.Format))
+	l.text("key_format", string(c.Keys.Format))
+	l.text("key_window", c.Keys.Window)
 	l.text("doc", c.Doc)
 	l.text("delimiter", c.Delimiter)
 	l.text("envelope", c.Envelope)
 	l.text("decimals", c.Decimals)
 	l.schema(c.Schema)
 	l.addIf(len(c.PrimaryKey) > 0, "primary_key", quoteAll(c.PrimaryKey))
+	l.text("tombstones", c.Tombstones)
 	l.addIf(c.DropOther, "keep_other", "false")
 	return l
 }

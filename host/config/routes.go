@@ -61,7 +61,7 @@ func (d *decoder) route(p *Pipeline, body *hclsyntax.Body, names []string) (foun
 
 // takesAll leaves out formats with a schema, whose message may tell records apart.
 func takesAll(c *Contract) bool {
-	return !c.doubtful && c.When == "" && (c.Format == spec.JSON || c.Format == spec.CSV)
+	return !c.doubtful && c.When == "" && (c.Format == spec.JSON || c.Format == spec.CSV || c.Format.Primitive())
 }
 
 // Uses reports whether some topic of the pipeline has that contract.

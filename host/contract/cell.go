@@ -35,6 +35,9 @@ func (b *builder) fillCells(keyOnly bool) *verdict {
 	if first == nil || keyOnly {
 		return nil
 	}
+	if first.origin == fromKey {
+		first.err = b.withKeyAdvice(first.err)
+	}
 	return first.verdict()
 }
 
@@ -93,6 +96,8 @@ func (b *builder) lookUp(c *cell) (value.Value, error) {
 		return c.slot.value, b.unsent(c, c.top.value, c.path == nil)
 	case fromKey:
 		return b.keyPart(c, c.path)
+	case fromWindowStart, fromWindowEnd:
+		return b.windowPart(c)
 	case fromEnvelope:
 		return b.envelopePart(c)
 	case fromExpr:
@@ -109,19 +114,6 @@ func (b *builder) envelopePart(c *cell) (value.Value, error) {
 		return event.At(c.path), nil
 	}
 	return event.At(c.path), b.unsent(c, event.At(c.path[:min(2, len(c.path))]), len(c.path) == 1)
-}
-
-// keyPart gives bytes the key as it is, and a string too unless it decodes to text.
-func (b *builder) keyPart(c *cell, path []string) (value.Value, error) {
-	if kind := c.Type.Kind; path != nil || kind != sdk.TypeBytes {
-		key, err := b.reader.key()
-		if path != nil || err != nil || !key.Untyped() && (key.Kind() < value.List || kind != sdk.TypeString || b.newDecoder != nil) {
-			return key.At(path), err
-		}
-	}
-	b.scratch.Reset()
-	addPlain(&b.scratch, b.reader.rawKey(), c.Type.Kind)
-	return b.scratch.Root(), nil
 }
 
 func (b *builder) compute(c *cell) (value.Value, error) {

@@ -34,6 +34,7 @@ var boolType = sdk.Type{Kind: sdk.TypeBool}
 
 func (c *compiler) compile() {
 	c.checkFormat()
+	c.checkRecordKeys()
 	c.when = c.expression("when", c.spec.When, recordVariables, boolType)
 	if len(c.spec.Columns) == 0 {
 		inSchema := c.spec.Schema != spec.Schema{} || c.spec.Format == spec.Avro || c.spec.Format == spec.Protobuf
@@ -54,9 +55,9 @@ func (c *compiler) compile() {
 
 func (c *compiler) checkFormat() {
 	s := &c.spec
-	c.require(slices.Contains([]spec.Format{spec.JSON, spec.CSV, spec.Avro, spec.Protobuf}, s.Format),
-		"format", "Unknown format", "Use json, csv, avro or protobuf.")
-	c.require(s.Envelope == "" || (c.debezium() || s.Envelope == spec.Connect) && s.Format != spec.CSV,
+	c.require(slices.Contains(spec.Formats, s.Format),
+		"format", "Unknown format", "Use one of %v.", spec.Formats)
+	c.require(s.Envelope == "" || (c.debezium() || s.Envelope == spec.Connect) && s.Format != spec.CSV && !s.Format.Primitive(),
 		"envelope", "Unknown envelope", `Use "debezium" or "connect", with json, avro or protobuf.`)
 	c.require(s.Delimiter == "" || s.Format == spec.CSV && len(s.Delimiter) == 1 && !strings.ContainsAny(s.Delimiter, "\"\r\n"),
 		"delimiter", "Invalid delimiter", `A delimiter is one ASCII character, and needs format = "csv".`)
@@ -110,21 +111,6 @@ func (c *compiler) compileRules() {
 
 func (c *compiler) indexOf(name string) int {
 	return slices.IndexFunc(c.fields, func(f *field) bool { return f.Name == name })
-}
-
-func (c *compiler) compileKey() {
-	const attribute, summary = "primary_key", "Invalid primary key"
-	for _, name := range c.spec.PrimaryKey {
-		i := c.indexOf(name)
-		if !c.require(i >= 0, attribute, summary, "There is no column %q.", name) {
-			continue
-		}
-		f := c.fields[i]
-		c.require(!f.inKey, attribute, summary, "Column %q is named twice.", name)
-		c.require(!f.Nullable, attribute, summary, "Column %q is nullable, and a key cannot be null.", name)
-		c.require(scalar(f.Type), attribute, summary, "Column %q is of type %s, which cannot be a key.", name, f.Type.Kind)
-		c.key, f.inKey = append(c.key, i), true
-	}
 }
 
 func (c *compiler) checkEventTime() {

@@ -78,3 +78,9 @@ func TestSpellingOfTypes(t *testing.T) {
 		}
 	}
 }
+
+func TestVersionOutlastsNewAttributes(t *testing.T) {
+	if got := compiled(plain("a int32"), Options{}).Table().Version; got != "492eef2523a0" {
+		t.Errorf("the version of an unchanged contract has become %s", got)
+	}
+}

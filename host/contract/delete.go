@@ -9,14 +9,6 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-func (b *builder) takeTombstone() *verdict {
-	v := b.deleteByRecordKey()
-	if v != nil && !v.pending() && b.debezium() {
-		return filtered // the delete event before it did the work, or was refused
-	}
-	return v
-}
-
 func (b *builder) deleteByRecordKey() *verdict {
 	b.root.fill(nil)
 	var own value.Tree
@@ -28,15 +20,18 @@ func (b *builder) deleteByRecordKey() *verdict {
 		b.setDialect(&b.reader.keyPart)
 		if key.Kind() >= value.List {
 			b.spreadKey(key, inputs)
-		} else if len(inputs) == 1 {
+		} else if len(inputs) == 1 && !b.keyHas(fromKey) { // or else the key is that other column
 			if key.Untyped() {
-				addPlain(&own, b.reader.rawKey(), inputs[0].Type.Kind)
-				key = own.Root()
+				key, _ = b.reader.plainKey(&own, inputs[0].Type.Kind) // it was read a moment ago
 			}
 			inputs[0].slot.value = key
 		}
 	}
-	return b.deleteFilledKey()
+	v := b.deleteFilledKey()
+	if v != nil && v.reason == sdk.RefusedByContract {
+		v.err = b.withKeyAdvice(v.err)
+	}
+	return v
 }
 
 // keyInputs are the columns of the value that the primary key consists or is computed of.

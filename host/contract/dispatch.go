@@ -61,42 +61,6 @@ func undecoded(err error) *verdict {
 	return refuse(sdk.RefusedByDecoder, "", err)
 }
 
-// dispatchTombstone deletes a key from every table that may hold it, as compaction
-// removes the key's records of every kind. It is clean if any table can have the key.
-func (cv *Converter) dispatchTombstone(route []int) (int, *verdict) {
-	owner, result := route[0], filtered
-	for _, i := range route {
-		if result != nil && isUnreadableKey(result.err) && cv.builders[i].dropsTheRest() {
-			return owner, spared(result.err)
-		}
-		answer, v := cv.builders[i].offerTombstone()
-		if v.pending() {
-			return i, v
-		}
-		if answer != declines && (result == filtered && v != filtered || result != nil && v == nil) {
-			owner, result = i, v
-		}
-		if answer == claims {
-			break
-		}
-	}
-	return owner, result
-}
-
-func (b *builder) offerTombstone() (claim, *verdict) {
-	if b.reader.read(); !b.upsert || !b.reader.tombstone {
-		return declines, nil
-	}
-	answer, v := b.claim()
-	if v == nil && answer != declines {
-		v = b.takeTombstone()
-	}
-	if answer == claims && b.spec.Schema.Message != "" {
-		answer = cannotTell
-	}
-	return answer, v
-}
-
 func (b *builder) claim() (claim, *verdict) {
 	if err := b.reader.err; err != nil && errors.Is(err, value.ErrOtherKind) {
 		return declines, nil

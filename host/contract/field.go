@@ -61,6 +61,7 @@ func (c *compiler) compileField(f *field) {
 	c.require(err == nil, "from", "Invalid source", "%v.", err)
 	c.require(f.takes(f.Type), "from", "Invalid source", "A column of type %s cannot hold the record's %s.", f.Type, f.From)
 	c.requireDebezium("from", f.origin == fromEnvelope)
+	c.checkOrigin(f)
 	c.compileReading(f)
 	f.program = c.expression("expr", f.Expr, c.table.Columns, f.Type)
 	c.compileChecks(f)
@@ -79,7 +80,7 @@ func (c *compiler) compileReading(f *field) {
 	c.require(f.Unit == "" || spec.ValidUnit(f.Unit), "unit", "Unknown unit", "Use s, ms, us or ns.")
 	c.require(f.Unit == "" || contains(f.Type, sdk.TypeTimestamp, sdk.TypeTime, sdk.TypeDate),
 		"unit", "Unit without a time", "Only timestamps, dates and times have a unit.")
-	if f.Type.Local && (f.origin == fromExpr || f.origin == fromTimestamp) {
+	if f.Type.Local && f.origin >= fromTimestamp {
 		f.reading.Zone = cmp.Or(f.reading.Zone, time.UTC)
 	}
 }

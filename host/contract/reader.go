@@ -2,9 +2,9 @@ package contract
 
 import (
 	"errors"
-	"fmt"
 
 	"github.com/twg-io/twg/host/contract/expr"
+	"github.com/twg-io/twg/host/contract/serde"
 	"github.com/twg-io/twg/host/contract/spec"
 	"github.com/twg-io/twg/host/contract/value"
 )
@@ -17,6 +17,7 @@ type reader struct {
 	tombstone  bool
 	decoder    value.Decoder
 	envelope   string
+	keys       spec.Keys
 	conditions *expr.Evaluator
 }
 
@@ -31,7 +32,7 @@ type decoded struct {
 }
 
 func newReader(c *Contract, rec *record) *reader {
-	r := &reader{record: rec, decoder: c.decoder(rec), envelope: c.spec.Envelope}
+	r := &reader{record: rec, decoder: c.decoder(rec), envelope: c.spec.Envelope, keys: c.spec.Keys}
 	r.conditions = expr.NewEvaluator(r.variable)
 	return r
 }
@@ -44,6 +45,8 @@ func (c *Contract) decoder(rec *record) value.Decoder {
 		return newCSVDecoder(c, rec)
 	case c.spec.Format == spec.JSON:
 		return value.JSONDecoder{}
+	case c.spec.Format.Primitive():
+		return serde.Decoder{Format: c.spec.Format}
 	}
 	return unloaded{}
 }
@@ -57,23 +60,6 @@ func (r *reader) read() {
 	}
 	r.tombstone = r.payload == nil || r.envelope != "" && r.root.Kind() == value.Null
 }
-
-func (r *reader) key() (value.Value, error) {
-	k := &r.keyPart
-	if k.of != r.serial {
-		if k.begin(r.serial); r.rawKey() != nil {
-			k.end(r.decoder.Key(&k.tree, r.rawKey()), r.envelope)
-		}
-		if k.err != nil && !errors.Is(k.err, value.ErrPending) {
-			k.err = fmt.Errorf("%w: %w", errKey, k.err)
-		}
-	}
-	return k.root, k.err
-}
-
-var errKey = errors.New("the key cannot be read")
-
-func (r *reader) rawKey() []byte { return r.frame.Key(r.row) }
 
 // waiting is not nil if what was asked of the record needs a schema first.
 func (r *reader) waiting() *verdict {

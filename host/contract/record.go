@@ -51,9 +51,15 @@ func (r *record) addFact(t *value.Tree, s source, kind sdk.TypeKind) {
 func (r *record) addTimestamp(t *value.Tree, kind sdk.TypeKind) {
 	switch ms := r.frame.TimestampMS(r.row); {
 	case ms == -1, ms == 0 && r.frame.TimestampKind(r.row) == frame.TimestampNone: // the record has none
-	case kind == sdk.TypeTimestamp:
-		t.Timestamp(ms, sdk.Milliseconds, false)
 	default:
+		addMilliseconds(t, ms, kind)
+	}
+}
+
+func addMilliseconds(t *value.Tree, ms int64, kind sdk.TypeKind) {
+	if kind == sdk.TypeTimestamp {
+		t.Timestamp(ms, sdk.Milliseconds, false)
+	} else {
 		t.Int(ms)
 	}
 }

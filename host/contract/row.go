@@ -3,6 +3,7 @@ package contract
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/twg-io/twg/host/contract/expr"
 	"github.com/twg-io/twg/host/contract/spec"
@@ -41,12 +42,17 @@ func (b *builder) settle(v *verdict) *verdict {
 	return v
 }
 
-// judge makes a row. The filter comes first, so that a record which the user does
-// not want need not fit the columns.
+// judge makes a row.
 func (b *builder) judge(row value.Value) *verdict {
 	if !b.root.fits(row.Kind()) {
 		return refuse(sdk.RefusedByContract, "", b.noObject(row))
 	}
+	return b.judgeFitting(row)
+}
+
+// judgeFitting applies the filter first, so that a record which the user does
+// not want need not fit the columns.
+func (b *builder) judgeFitting(row value.Value) *verdict {
 	b.hasMore = b.root.fill(row)
 	fault := b.fillCells(false)
 	if b.filter != nil && !fault.pending() {
@@ -66,6 +72,9 @@ func (b *builder) judge(row value.Value) *verdict {
 func (b *builder) noObject(row value.Value) error {
 	if row.Kind() == value.Null && b.upsert && !b.enveloped() {
 		return errors.New(`expected an object, got null; if that means a delete, as in Debezium's flattened events, set envelope = "connect"`)
+	}
+	if row.Kind() == value.String && strings.HasPrefix(row.Text(), "{") {
+		return errors.New("expected an object, got one inside a string: the producer encodes it twice, as Debezium's outbox router does without table.expand.json.payload=true")
 	}
 	return fmt.Errorf("expected an object, got %s", row.Brief())
 }

@@ -21,13 +21,17 @@ const (
 	fromTopic
 	fromPartition
 	fromPosition
+	// From here on, a timestamp is always an instant.
 	fromTimestamp
+	fromWindowStart
+	fromWindowEnd
 	fromExpr
 )
 
 var origins = map[string]origin{
 	"value": fromValue, "key": fromKey, "envelope": fromEnvelope, "header": fromHeader,
 	"topic": fromTopic, "partition": fromPartition, "position": fromPosition, "timestamp": fromTimestamp,
+	"window_start": fromWindowStart, "window_end": fromWindowEnd,
 }
 
 type source struct {
@@ -63,7 +67,7 @@ func parseSource(from string) (source, error) {
 		return source{o, steps(rest)}, nil
 	}
 	return source{}, errors.New("write a JSON pointer such as /address/city, or value, key, key:/id, " +
-		"envelope:/op, header:name, topic, partition, position or timestamp")
+		"envelope:/op, header:name, topic, partition, position, timestamp, window_start or window_end")
 }
 
 var (
@@ -89,10 +93,12 @@ func (s source) within(image string) bool {
 }
 
 var typesOfOrigin = map[origin][]sdk.TypeKind{
-	fromTopic:     {sdk.TypeString},
-	fromPartition: {sdk.TypeInt32, sdk.TypeInt64},
-	fromPosition:  {sdk.TypeInt32, sdk.TypeInt64},
-	fromTimestamp: {sdk.TypeTimestamp, sdk.TypeInt64},
+	fromTopic:       {sdk.TypeString},
+	fromPartition:   {sdk.TypeInt32, sdk.TypeInt64},
+	fromPosition:    {sdk.TypeInt32, sdk.TypeInt64},
+	fromTimestamp:   {sdk.TypeTimestamp, sdk.TypeInt64},
+	fromWindowStart: {sdk.TypeTimestamp, sdk.TypeInt64},
+	fromWindowEnd:   {sdk.TypeTimestamp, sdk.TypeInt64},
 }
 
 func (s source) takes(t sdk.Type) bool {

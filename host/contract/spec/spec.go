@@ -4,14 +4,17 @@ package spec
 
 import "github.com/twg-io/twg/sdk"
 
-// Format is how a record's value is encoded.
-type Format string
-
+// The windows that Kafka Streams appends to a key.
 const (
-	JSON     Format = "json"
-	CSV      Format = "csv"
-	Avro     Format = "avro"
-	Protobuf Format = "protobuf"
+	TimeWindow    = "time"
+	SessionWindow = "session"
+)
+
+// What a contract can make of tombstones instead of deletes.
+const (
+	FilterTombstones = "filter"
+	RefuseTombstones = "refuse"
+	RowTombstones    = "row"
 )
 
 // The envelopes: a change event with before and after, and a row as Kafka Connect writes it.
@@ -52,6 +55,15 @@ type Contract struct {
 	Decimals string
 	// SkipTruncate filters Debezium's truncate events instead of refusing them.
 	SkipTruncate bool
+	// A contract's version is a hash of its JSON, so fields that came later are left out while unset.
+	Keys       Keys   `json:",omitzero"`
+	Tombstones string `json:",omitzero"`
+}
+
+// Keys says how records' keys are encoded, where they do not show it. Both fields are optional.
+type Keys struct {
+	Format Format
+	Window string
 }
 
 // Schema says where the schema of Avro or Protobuf records is.
@@ -74,7 +86,7 @@ type Schema struct {
 type Column struct {
 	sdk.Column
 	// From is a JSON pointer, value, key, key:/..., envelope:/..., header:name, topic,
-	// partition, position or timestamp. Empty: the field of the column's name.
+	// partition, position, timestamp, window_start or window_end. Empty: the field of the column's name.
 	From string
 	// Expr computes the column from those before it, in CEL.
 	Expr string
