@@ -25,6 +25,10 @@ var columnAttributes = []attribute[*spec.Column]{
 		return oneOf(&c.Unit, v, sdk.Seconds, sdk.Milliseconds, sdk.Microseconds, sdk.Nanoseconds)
 	}},
 	textAttribute("zone", func(c *spec.Column) *string { return &c.Zone }),
+	{"truncate", cty.Bool, "false", func(c *spec.Column, v cty.Value) error {
+		c.Truncate = v.True()
+		return nil
+	}},
 	{"default", cty.DynamicPseudoType, "", func(c *spec.Column, v cty.Value) error { return setJSON(&c.Default, v) }},
 	{"min", cty.DynamicPseudoType, "", func(c *spec.Column, v cty.Value) error { return setJSON(&c.Min, v) }},
 	{"max", cty.DynamicPseudoType, "", func(c *spec.Column, v cty.Value) error { return setJSON(&c.Max, v) }},

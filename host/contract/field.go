@@ -80,13 +80,14 @@ func (c *compiler) compileReading(f *field) {
 	c.require(f.Unit == "" || spec.ValidUnit(f.Unit), "unit", "Unknown unit", "Use s, ms, us or ns.")
 	c.require(f.Unit == "" || contains(f.Type, sdk.TypeTimestamp, sdk.TypeTime, sdk.TypeDate),
 		"unit", "Unit without a time", "Only timestamps, dates and times have a unit.")
+	c.require(!f.Truncate || contains(f.Type, sdk.TypeTimestamp, sdk.TypeTime), "truncate", "Nothing to truncate", "Only timestamps and times can lose digits.")
 	if f.Type.Local && f.origin >= fromTimestamp {
 		f.reading.Zone = cmp.Or(f.reading.Zone, time.UTC)
 	}
 }
 
 func readingOf(c spec.Column) (r column.Reading, err error) {
-	if r.Unit = c.Unit; c.Zone == "Local" {
+	if r.Unit, r.Truncate = c.Unit, c.Truncate; c.Zone == "Local" {
 		return r, errors.New("rows must not depend on the host's zone")
 	}
 	if c.Zone != "" {
@@ -101,7 +102,7 @@ func (c *compiler) literal(f *field, attribute, text string) *column.Buffer {
 		return nil
 	}
 	var t value.Tree
-	b := column.New(f.Type, column.Reading{Unit: f.Unit, Zone: cmp.Or(f.reading.Zone, time.UTC)})
+	b := column.New(f.Type, column.Reading{Unit: f.Unit, Truncate: f.Truncate, Zone: cmp.Or(f.reading.Zone, time.UTC)})
 	err := t.JSON([]byte(text))
 	if err == nil {
 		err = b.Append(t.Root())

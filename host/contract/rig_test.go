@@ -27,14 +27,14 @@ func columns(lines ...string) (out []spec.Column) {
 		name, typ, _ := strings.Cut(parts[0], " ")
 		typ, c.Nullable = strings.CutSuffix(typ, "?")
 		c.Name, c.Type = name, must(spec.ParseType(typ))
-		var accepted string
+		var accepted, truncate string
 		attributes := map[string]*string{"from": &c.From, "expr": &c.Expr, "unit": (*string)(&c.Unit), "zone": &c.Zone,
-			"default": &c.Default, "min": &c.Min, "max": &c.Max, "pattern": &c.Pattern, "accepted": &accepted}
+			"default": &c.Default, "min": &c.Min, "max": &c.Max, "pattern": &c.Pattern, "accepted": &accepted, "truncate": &truncate}
 		for _, part := range parts[1:] {
 			attribute, text, _ := strings.Cut(part, " ")
 			*attributes[attribute] = text
 		}
-		c.Accepted = strings.Fields(accepted)
+		c.Accepted, c.Truncate = strings.Fields(accepted), truncate == "true"
 		out = append(out, c)
 	}
 	return out

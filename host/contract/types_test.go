@@ -95,7 +95,16 @@ var valuesByColumn = map[string]string{
 		"2024-01-01T00:00:00.0000000001Z" -> !rounded
 		"2024-01-01T00:00:00" -> !no time zone
 		"2024-01-01T" -> !expected timestamp
+		"2024-10-27T02:30+01:00[Europe/Paris]" -> "2024-10-27T01:30:00Z"
+		"2024-01-01T00:00:00Z[UTC]" -> "2024-01-01T00:00:00Z"
+		"2024-01-01T00:00:00[Europe/Paris]" -> !expected timestamp
+		"2024-01-01T00:00:00Z[!u-ca=hebrew]" -> !expected timestamp
 		1700000000 -> !unit`,
+	"timestamp; truncate true; unit ns": `
+		"9999-12-31T23:59:59.9999999+00:00" -> "9999-12-31T23:59:59.999999Z"
+		"2024-01-01T00:00:00.0000000001Z" -> "2024-01-01T00:00:00Z"
+		-1 -> "1969-12-31T23:59:59.999999Z"`,
+	"time; truncate true": `"23:59:59.9999999" -> "23:59:59.999999"`,
 	"timestamp; unit s": `
 		-0.25 -> "1969-12-31T23:59:59.75Z"
 		1700000000000 -> !out of range

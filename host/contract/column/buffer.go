@@ -24,6 +24,8 @@ type Reading struct {
 	Instants bool
 	// Exact refuses a fraction whose digits a float would change.
 	Exact bool
+	// Truncate drops the digits of a second that the type has no room for.
+	Truncate bool
 }
 
 // Dialect holds the conventions of Debezium's records where no schema names them:

@@ -93,8 +93,8 @@ func (m moment) fitsNanos() bool { return time.Unix(0, m.sec*1e9+m.nanos).Unix()
 
 func (b *Buffer) putMoment(v value.Value, m moment, perSecond int64) error {
 	ticks := m.nanos * perSecond
-	if ticks%1e9 != 0 || m.tooFine {
-		return b.inexact(v, errRounded)
+	if (ticks%1e9 != 0 || m.tooFine) && !b.reading.Truncate {
+		return fmt.Errorf("%w; truncate = true drops the last digits", b.inexact(v, errRounded))
 	}
 	b.putInt(m.sec*perSecond + ticks/1e9)
 	return nil

@@ -1,6 +1,9 @@
 package column
 
-import "strings"
+import (
+	"regexp"
+	"strings"
+)
 
 // parseTimestamp reads RFC 3339 and what databases make of it: a space for the T,
 // short offsets, no offset, no seconds, no time. Package time would cut digits and
@@ -76,9 +79,15 @@ func parseFraction(s string) (nanos int64, tooFine bool, rest string) {
 	return nanos, tooFine, s[i:]
 }
 
+// zoneName may follow an offset, as in Java and RFC 9557. The offset alone says which instant it is.
+var zoneName = regexp.MustCompile(`^\[[\w/+:-]+]$`)
+
 func parseOffset(s string) (seconds int64, ok bool) {
 	if s == "Z" || s == "" || s == "z" || s == " UTC" {
 		return 0, true
+	}
+	if i := strings.IndexByte(s, '['); i > 0 && zoneName.MatchString(s[i:]) {
+		return parseOffset(s[:i])
 	}
 	s = strings.TrimPrefix(s, " ")
 	hours, minutes := twoDigits(s, 1), int64(0)

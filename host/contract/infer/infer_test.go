@@ -89,6 +89,7 @@ var guesses = []struct{ header, records, want, remark string }{
 	{"", `{"bytes":1517966773}`, "bytes int64", "May be a time"},
 	{"", `{"a":"1969-07-20","b":"2024-01-01T10:00:00.123456789+02:00"}`, "a date; b timestamp(ns)", ""},
 	{"", `{"a":"2024-01-01 10:00:00"}`, "a timestamp(us,local)", "without a zone"},
+	{"", `{"a":"9999-12-31T23:59:59.9999999Z"}`, "a string", "truncate = true"},
 	{"", `{"a":null}`, "a string null", "Never had a value"},
 	{"", "{\"a\":true}\n{\"a\":[]}", "a json", "Sometimes a bool, sometimes a list"},
 	{"", `{"a":{"b":1},"a_b":[1],"other":[{}],"xmin":1}`, "a_b_2 int64 /a/b; a_b list(int64); other_2 json /other; xmin_2 int64 /xmin", "/a is spread"},

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/twg-io/twg/host/contract"
+	"github.com/twg-io/twg/host/contract/spec"
 	"github.com/twg-io/twg/host/contract/value"
 	"github.com/twg-io/twg/sdk"
 )
@@ -91,12 +93,19 @@ func whyText(name string, values []value.Value) string {
 		return "Text, because no numeric type holds all of these numbers exactly."
 	case all(values, likeTimestamp) && slices.ContainsFunc(values, likeZoneless) && !all(values, likeZoneless):
 		return `Only some have a zone. Write type = "timestamp", and that of the others as zone.`
+	case fitTruncated(sdk.Type{Kind: sdk.TypeTimestamp, Unit: sdk.Microseconds}, values) && all(values, likeTimestamp), fitTruncated(sdk.Type{Kind: sdk.TypeTime}, values) && all(values, likeTime):
+		return "Text, to keep all digits. A timestamp or time takes these with truncate = true."
 	case mostly(likeAnyDate):
 		return fmt.Sprintf("Text, because not all are valid ISO 8601 dates of one form, such as %.40q. Day and month are not guessed.", oddOne(values, likeISO))
 	case mostly(isNumber) && values[0].Untyped() || mostly(likeAnyNumber) && !mostly(likeAddress) && !keyName.MatchString(name):
 		return fmt.Sprintf("Text, because %.40q is not a plain number like -1234.5.", oddOne(values, isNumber))
 	}
 	return ""
+}
+
+func fitTruncated(t sdk.Type, values []value.Value) bool {
+	c := spec.Column{Column: sdk.Column{Type: t}, Zone: "UTC", Truncate: true}
+	return all(values, func(v value.Value) bool { return contract.Accepts(c, v) })
 }
 
 func areVersions(name string, values []value.Value) bool {

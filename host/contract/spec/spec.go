@@ -94,6 +94,8 @@ type Column struct {
 	// a timestamp that is written without one.
 	Unit sdk.TimeUnit
 	Zone string
+	// Truncate drops the digits of a second that the type has no room for.
+	Truncate bool `json:",omitzero"`
 	// Default, Min, Max and Accepted are JSON texts; empty means none.
 	Default, Min, Max string
 	Accepted          []string
