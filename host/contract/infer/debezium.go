@@ -41,7 +41,7 @@ func imagesOf(rows []row, image string) (images []row, events int) {
 		op := event.Field("op").Text()
 		deleted = deleted || op == "d" || op == "t"
 		if events++; event.Field(image).Kind() == value.Object {
-			images = append(images, row{payloadOf(r.key), event.Field(image), op == "u" || deleted})
+			images = append(images, row{payloadOf(r.key), event.Field(image), op == "u" || deleted, r.record})
 		}
 	}
 	return images, events

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/twg-io/twg/host/contract/sample"
+	"github.com/twg-io/twg/host/contract/serde"
 	"github.com/twg-io/twg/host/contract/spec"
 	"github.com/twg-io/twg/host/contract/value"
 )
@@ -22,23 +23,26 @@ type row struct {
 	key, value value.Value
 	// repeats says that it may have an earlier row's primary key.
 	repeats bool
+	record  *sample.Record
 }
 
 func (r *Result) decode(s *sample.Sample) (rows []row, err error) {
-	if 2*count(s.Records, hasSchemaID) > count(s.Records, func(r sample.Record) bool { return r.Value != nil }) {
+	decodeValue := r.chooseFormat(s)
+	if !r.Contract.Format.Primitive() && 2*count(s.Records, hasSchemaID) > count(s.Records, func(r sample.Record) bool { return r.Value != nil }) {
 		return nil, ErrHasSchema
 	}
-	decodeValue := r.chooseFormat(s)
+	r.chooseKeyFormat(s)
 	for size := 0; r.Records < len(s.Records) && size < maxValues; r.Records++ {
 		record, tree := s.Records[r.Records], new(value.Tree)
 		if record.Value == nil {
+			r.hasTombstones = true
 			continue
 		}
 		if broken := cmp.Or(decodeValue(tree, record), tree.Err()); broken != nil {
 			err = cmp.Or(err, fmt.Errorf("%s: %w", record.Where, broken))
 			continue
 		}
-		rows, size = append(rows, row{key: decodeKey(record.Key), value: tree.Root()}), size+len(tree.Root())
+		rows, size = append(rows, row{key: r.decodeKey(record), value: tree.Root(), record: &s.Records[r.Records]}), size+len(tree.Root())
 	}
 	if len(rows) == 0 {
 		return nil, fmt.Errorf("no record can be read as %s: %w", r.Contract.Format, cmp.Or(err, errors.New("all are tombstones")))
@@ -49,6 +53,10 @@ func (r *Result) decode(s *sample.Sample) (rows []row, err error) {
 func hasSchemaID(r sample.Record) bool { return len(r.Value) >= 5 && r.Value[0] == 0 }
 
 func (r *Result) chooseFormat(s *sample.Sample) func(*value.Tree, sample.Record) error {
+	if f := numberFormat(partsOf(s, func(r sample.Record) []byte { return r.Value }), isSmall); f != "" {
+		r.Contract.Format = f
+		return func(t *value.Tree, r sample.Record) error { return serde.Decode(t, f, r.Value) }
+	}
 	if !slices.ContainsFunc(s.Records, func(r sample.Record) bool { return r.Columns() != nil }) {
 		r.Contract.Format = spec.JSON
 		return func(t *value.Tree, r sample.Record) error { return t.JSON(r.Value) }
@@ -58,15 +66,6 @@ func (r *Result) chooseFormat(s *sample.Sample) func(*value.Tree, sample.Record)
 		csv.Delimiter = s.Delimiter[0]
 	}
 	return func(t *value.Tree, r sample.Record) error { return csv.Decode(t, r.Columns(), r.Value) }
-}
-
-func decodeKey(key []byte) value.Value {
-	if key == nil {
-		return nil
-	}
-	var t value.Tree
-	t.PlainKey(key)
-	return t.Root()
 }
 
 func count[T any](list []T, is func(T) bool) (n int) {

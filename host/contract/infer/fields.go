@@ -1,6 +1,7 @@
 package infer
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,11 +20,15 @@ const (
 
 // field is a place in the records, with one value, perhaps a missing one, for each.
 type field struct {
+	// origin is empty in the value, and otherwise as from spells it.
+	origin string
 	path   []string
 	values []value.Value
 	// label is what the name is made from.
 	label, name, remark string
 }
+
+func (f *field) inValue() bool { return f.origin == "" }
 
 var pointerEscapes = strings.NewReplacer("~", "~0", "/", "~1")
 
@@ -36,8 +41,10 @@ func (f *field) pointer() (p string) {
 
 func (f *field) from() string {
 	switch {
+	case f.origin != "" && f.path != nil:
+		return f.origin + ":" + f.pointer()
 	case len(f.path) == 0:
-		return "value"
+		return cmp.Or(f.origin, "value")
 	case len(f.path) == 1 && f.path[0] == f.name:
 		return ""
 	}
@@ -45,7 +52,7 @@ func (f *field) from() string {
 }
 
 func (f *field) child(step string) *field {
-	c := &field{path: append(slices.Clip(f.path), step), label: f.label + " " + step, values: make([]value.Value, len(f.values))}
+	c := &field{origin: f.origin, path: append(slices.Clip(f.path), step), label: f.label + " " + step, values: make([]value.Value, len(f.values))}
 	for i, v := range f.values {
 		c.values[i] = v.At(c.path[len(f.path):])
 	}

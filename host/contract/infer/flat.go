@@ -33,7 +33,7 @@ func payloadsOf(rows []row) (payloads []row, newest value.Value) {
 			r.value = payloadOf(r.value)
 		}
 		repeats := r.value.Field(spec.OpField).Text() == "u" || r.value.Field(spec.DeletedField).Text() == "true"
-		payloads = append(payloads, row{payloadOf(r.key), r.value, repeats})
+		payloads = append(payloads, row{payloadOf(r.key), r.value, repeats, r.record})
 	}
 	return payloads, newest
 }

@@ -18,6 +18,9 @@ type Result struct {
 	// they are broken or no objects.
 	Records, Refused int
 	Guesses          []Guess
+
+	// hasEvents says that the records are CloudEvents, which may lack a value without deleting anything.
+	hasTombstones, hasEvents bool
 }
 
 // Guess is a choice that the sample did not force. Column is empty if it is about
@@ -66,15 +69,25 @@ func Contract(name string, s *sample.Sample) (*Result, error) {
 	rows, schema := r.unwrap(rows)
 	rows = withoutStrays(rows)
 	fields := r.fields(rows)
+	key := r.keyFields(fields, rows)
+	if r.Contract.Envelope == "" {
+		fields = slices.Concat(fields, slices.DeleteFunc(slices.Clone(key), (*field).inValue), r.headerFields(rows))
+	}
 	nameAll(fields)
 	for _, f := range fields {
 		r.addColumn(f, schema)
 	}
-	r.findKey(fields, rows)
+	r.findKey(fields, key, rows)
+	r.guardTombstones(fields, rows)
 	return r, r.try(&sample.Sample{Records: s.Records[:r.Records]})
 }
 
 func (r *Result) addColumn(f *field, schema value.Value) {
+	if !f.inValue() {
+		seen := present(f.values)
+		r.addChoice(f, chooseOutside(f, seen), len(seen) < len(f.values))
+		return
+	}
 	seen := trimmed(present(f.values))
 	nullable := len(seen) < len(f.values)
 	for _, step := range f.path {
@@ -85,9 +98,13 @@ func (r *Result) addColumn(f *field, schema value.Value) {
 		seen = slices.DeleteFunc(seen, isUnchanged)
 	}
 	choice := choose(f.name, seen, declaredTypes(schema)...)
+	r.noteDecimals(choice.column(), seen)
+	r.addChoice(f, choice, nullable)
+}
+
+func (r *Result) addChoice(f *field, choice choice, nullable bool) {
 	c := choice.column()
 	c.Name, c.From, c.Nullable = f.name, f.from(), nullable
-	r.noteDecimals(c, seen)
 	r.Contract.Columns = append(r.Contract.Columns, c)
 	r.guess(c.Name, f.remark, choice.remark)
 }

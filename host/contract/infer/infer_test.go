@@ -26,6 +26,9 @@ func sampleOf(header string, values ...string) *sample.Sample {
 		if key, rest, ok := strings.Cut(v, " => "); ok {
 			r.Key, r.Value = []byte(key), []byte(rest)
 		}
+		if string(r.Value) == "tombstone" {
+			r.Value = nil
+		}
 		if header != "" {
 			s.Delimiter, r.Headers = ",", []frame.Header{{Name: value.CSVHeader, Value: []byte(header)}}
 		}

@@ -13,15 +13,15 @@ import (
 var keyTypes = []sdk.TypeKind{sdk.TypeInt32, sdk.TypeInt64, sdk.TypeString, sdk.TypeUUID, sdk.TypeDecimal, sdk.TypeDate, sdk.TypeTime, sdk.TypeTimestamp, sdk.TypeBytes, sdk.TypeBool}
 
 // findKey sets a key only on good grounds: an upsert by the wrong one overwrites rows.
-func (r *Result) findKey(fields []*field, rows []row) {
+func (r *Result) findKey(fields, key []*field, rows []row) {
 	var eligible []*field
 	for i, c := range r.Contract.Columns {
 		if !c.Nullable && slices.Contains(keyTypes, c.Type.Kind) {
 			eligible = append(eligible, fields[i])
 		}
 	}
-	if parts := newestKey(rows); r.Contract.Envelope == "" || parts == nil {
-		r.chooseKey(recordKey(eligible, rows), candidates(eligible, rows))
+	if parts := newestKey(rows); r.Contract.Envelope == "" || parts == nil || r.Contract.Keys.Window != "" {
+		r.choosePlainKey(recordKey(eligible, key, rows), all(key, (*field).inValue), candidates(eligible, rows))
 	} else if key := r.sourceKey(fields, parts); key != nil {
 		r.chooseKey(key, candidates(eligible, rows))
 	}
@@ -51,6 +51,20 @@ func canBeKey(c sdk.Column) bool {
 	return !c.Nullable && c.Type.Kind != sdk.TypeJSON && c.Type.Kind != sdk.TypeList
 }
 
+// choosePlainKey trusts a key that the value does not repeat only where the topic shows that it is a table.
+func (r *Result) choosePlainKey(key []string, repeated bool, candidates []string) {
+	switch {
+	case r.Contract.Keys.Window != "":
+		r.chooseKey(key, nil)
+	case repeated || r.hasTombstones && !r.hasEvents:
+		r.chooseKey(key, candidates)
+	case key != nil:
+		r.chooseKey(nil, append(candidates, strings.Join(key, " with ")))
+	default:
+		r.chooseKey(nil, candidates)
+	}
+}
+
 // chooseKey prefers a record's own id to its key, which often only picks the partition.
 func (r *Result) chooseKey(key, candidates []string) {
 	own := slices.IndexFunc(candidates, func(name string) bool { return name == "id" || name == strings.TrimSuffix(r.Contract.Name, "s")+"_id" })
@@ -66,40 +80,39 @@ func (r *Result) chooseKey(key, candidates []string) {
 	}
 }
 
-// recordKey names the columns that repeat the records' keys.
-func recordKey(fields []*field, rows []row) (names []string) {
-	keys := &field{}
-	for _, r := range rows {
-		keys.values = append(keys.values, r.key)
-	}
-	parts, _ := memberNames(keys.values)
-	if len(parts) == 0 {
-		return appendCopy(nil, fields, keys)
-	}
-	for _, part := range parts[:min(len(parts), maxMembers)] {
-		namesakes := slices.DeleteFunc(slices.Clone(fields), func(f *field) bool { return !slices.Equal(f.path, []string{part}) })
-		names = appendCopy(names, namesakes, keys.child(part))
-	}
-	if len(names) < len(parts) {
-		return nil
+// recordKey names the columns that hold the records' keys, if all can be in a primary key.
+func recordKey(eligible, key []*field, rows []row) (names []string) {
+	for _, f := range key {
+		if !slices.Contains(eligible, f) || slices.ContainsFunc(rows, func(r row) bool { return r.key == nil }) {
+			return nil
+		}
+		names = append(names, f.name)
 	}
 	return names
 }
 
-// appendCopy appends the name of the first field that always has the key's value.
-func appendCopy(names []string, fields []*field, key *field) []string {
-	same := func(a, b value.Value) bool { return b != nil && spell(a) == spell(b) }
-	if i := slices.IndexFunc(fields, func(f *field) bool { return slices.EqualFunc(f.values, key.values, same) }); i >= 0 {
-		return append(names, fields[i].name)
+// guardTombstones keeps a key that stands for something else from being deleted as the primary key.
+func (r *Result) guardTombstones(fields []*field, rows []row) {
+	keys := keysOf(rows)
+	if len(r.Contract.PrimaryKey) != 1 || r.Contract.Envelope == spec.Debezium {
+		return
 	}
-	return names
+	f := fields[slices.IndexFunc(fields, func(f *field) bool { return f.name == r.Contract.PrimaryKey[0] })]
+	if all(present(keys.values), is(value.Object)) && len(f.path) == 1 {
+		keys = keys.child(f.path[0])
+	}
+	if f.repeats(keys) {
+		return
+	}
+	r.Contract.Tombstones = spec.RefuseTombstones
+	r.guess("", fmt.Sprintf("Tombstones are refused, because the records' keys are not their %s and would delete other rows.", f.name))
 }
 
 func spell(v value.Value) string { return strings.Trim(string(v.AppendJSON(nil)), `"`) }
 
 func candidates(fields []*field, rows []row) (candidates []string) {
 	for _, f := range fields {
-		if keyName.MatchString(f.name) && unique(f, rows) {
+		if f.origin != "key" && keyName.MatchString(f.name) && unique(f, rows) {
 			candidates = append(candidates, f.name)
 		}
 	}

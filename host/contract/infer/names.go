@@ -38,7 +38,7 @@ var reserved = []string{"other", "tableoid", "xmin", "xmax", "cmin", "cmax", "ct
 func nameAll(fields []*field) {
 	taken := slices.Clone(reserved)
 	for _, f := range fields {
-		if len(f.path) == 1 && f.path[0] == Name(f.label, "field") && !slices.Contains(taken, f.path[0]) {
+		if f.origin == "" && len(f.path) == 1 && f.path[0] == Name(f.label, "field") && !slices.Contains(taken, f.path[0]) {
 			f.name, taken = f.path[0], append(taken, f.path[0])
 		}
 	}
@@ -51,7 +51,7 @@ func nameAll(fields []*field) {
 }
 
 func freeName(f *field, taken []string) string {
-	full := Name(strings.Join(f.path, " "), "field")
+	full := Name(f.origin+" "+strings.Join(f.path, " "), "field")
 	name := Name(f.label, "field")
 	if slices.Contains(taken, name) {
 		name = full
