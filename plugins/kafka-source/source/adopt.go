@@ -47,6 +47,18 @@ func (r *reader) adopt(held committedOffsets, topics map[string]topicInfo) {
 	}
 }
 
+// startUnadopted is for a partition whose offset was not copied. A start at "latest" is left
+// from the first cluster, and would skip what was never read there.
+func (r *reader) startUnadopted(a *sdk.Assignment) {
+	from := r.set.Start
+	if a.Initial == sdk.StartLatest {
+		a.Initial, from = sdk.StartEarliest, "earliest"
+	}
+	r.warn("adopt_offsets is set, but the group has no offset for a partition, so records that came from the other cluster may be stored again; "+
+		"MirrorMaker copies offsets only with sync.group.offsets.enabled", a.Stream.Topic,
+		"group", r.set.Group, "topic", a.Stream.Topic, "partition", a.Stream.Partition, "start", from)
+}
+
 // logForeign says, once for a topic, what becomes of another topic's offsets.
 // The caller holds announcing.
 func (r *reader) logForeign(id sdk.Stream, o committedOffset) {
@@ -56,7 +68,7 @@ func (r *reader) logForeign(id sdk.Stream, o committedOffset) {
 			r.log.Info("continuing at the offsets that were copied from another cluster", "group", r.set.Group, "topic", id.Topic)
 		}
 	case was != "" && was != id.Incarnation && !r.wasRecreated(id.Topic):
-		r.warn("the group's offsets belong to another topic of this name, so this one is read from its beginning; "+
+		r.warn("the group's offsets belong to another topic of this name, so this one is read from its beginning, or from where the sink last left it; "+
 			"if they were copied from another cluster, adopt_offsets continues at them", id.Topic,
 			"group", r.set.Group, "topic", id.Topic, "old_topic_id", was)
 	}

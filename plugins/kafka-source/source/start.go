@@ -80,6 +80,9 @@ func (r *reader) assignment(p partition, id sdk.Stream, held committedOffsets, p
 	if int(p.num) < parts {
 		a.Initial, a.TimestampMS, _ = r.set.initial()
 	}
+	if a.Committed == sdk.NoPosition && int(p.num) < parts && len(r.set.AdoptOffsets) > 0 {
+		r.startUnadopted(&a)
+	}
 	if a.Initial != sdk.StartEarliest {
 		a.Cohort = cmp.Or(r.set.TopicPattern, id.Topic)
 	}

@@ -89,3 +89,20 @@ func TestOffsetsOfAnotherCluster(t *testing.T) {
 		})
 	}
 }
+
+func TestAMoveWithoutOffsetsSkipsNothing(t *testing.T) {
+	s := together(t)
+	defer s.wait()
+	for start, want := range map[string]sdk.StartAt{"latest": sdk.StartEarliest, "1970-01-01": sdk.StartTimestamp} {
+		s.run(start, func(t *testing.T) {
+			set := filled(t).settings("g", "t")
+			set.Start, set.AdoptOffsets = start, []string{"any"}
+			h, said := newHost(t), new(linesOf)
+			h.extraLog = said
+			h.open(set).untilRows(1)
+			if warned := said.has("sync.group.offsets.enabled"); h.assigned[0].Initial != want || !warned {
+				t.Errorf("assignment %+v, warned: %t", h.assigned[0], warned)
+			}
+		})
+	}
+}
