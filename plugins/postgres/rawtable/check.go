@@ -2,6 +2,7 @@ package rawtable
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -45,17 +46,22 @@ func (t *Table) readRelation(row pgx.Row) error {
 	return nil
 }
 
-// unloggedSQL looks at the table and all its partitions.
-const unloggedSQL = `select coalesce(array_agg(c.oid::regclass::text), '{}') from pg_class c
-	where c.relpersistence <> 'p' and c.oid = any(array(select relid::oid from pg_partition_tree($1::oid)) || $1::oid)`
+// unloggedSQL looks at the table and all its partitions. A foreign one is not in this server's log either.
+const unloggedSQL = `select c.oid::regclass::text, c.relkind = 'f' from pg_class c
+	where (c.relpersistence <> 'p' or c.relkind = 'f') and c.oid = any(array(select relid::oid from pg_partition_tree($1::oid)) || $1::oid)`
 
 func checkLogged(row pgx.Row) error {
-	var unlogged []string
-	err := row.Scan(&unlogged)
-	if err == nil && len(unlogged) > 0 {
-		err = sdk.Errorf(sdk.KindFatal, "", "%s is unlogged: a crash of the server empties it, so check that it still has its rows, and run: alter table %s set logged", unlogged[0], unlogged[0])
+	var name string
+	var foreign bool
+	switch err := row.Scan(&name, &foreign); {
+	case errors.Is(err, pgx.ErrNoRows):
+		return nil
+	case err != nil:
+		return err
+	case foreign:
+		return sdk.Errorf(sdk.KindFatal, "", "%s is a foreign table: it commits apart from twg's positions, so a crash could lose or repeat its rows. Detach it, and read both through a view with union all", name)
 	}
-	return err
+	return sdk.Errorf(sdk.KindFatal, "", "%s is unlogged: a crash of the server empties it, so check that it still has its rows, and run: alter table %[1]s set logged", name)
 }
 
 const columnsSQL = `select attname::text, format_type(atttypid, null), attnotnull and not atthasdef and attidentity = '' and attgenerated = ''

@@ -57,7 +57,7 @@ func CheckWritable(ctx context.Context, conn *pgx.Conn, oid uint32, commands ...
 	return conn.SendBatch(ctx, b).Close()
 }
 
-// QueueLogged fails b if a crash would empty the table or one of its partitions.
+// QueueLogged fails b if a crash could take rows from the table or one of its partitions.
 func QueueLogged(b *pgx.Batch, oid uint32) { b.Queue(unloggedSQL, oid).QueryRow(checkLogged) }
 
 func queueWritable(b *pgx.Batch, oid uint32, commands ...Command) {

@@ -3,6 +3,7 @@
 package sink
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/twg-io/twg/sdk"
@@ -105,6 +106,17 @@ func TestAnUnloggedPartitionThatIsAddedIsNoticed(t *testing.T) {
 	h.send(h.batch(5, puts(5, 10)...))
 	wantFatal(t, h.failure(), "high is unlogged")
 	r.want("select count(*) from orders", "0")
+}
+
+func TestAForeignPartitionIsRefused(t *testing.T) {
+	r := newTypedRig(t, "append", `create table orders (id bigint) partition by range (id);
+		create table low partition of orders for values from (0) to (100)`)
+	h := r.start(streamA)
+	r.query(fmt.Sprintf(`create foreign data wrapper %s; create server %[1]s foreign data wrapper %[1]s;
+		create foreign table high partition of orders default server %[1]s`, fmt.Sprint("far", databases.Add(1))))
+	h.send(h.batch(5, puts(5, 10)...))
+	wantFatal(t, h.failure(), "high is a foreign table")
+	r.want("select count(*) from low", "0")
 }
 
 func TestARefusedRecordIsNotKeptInATableThatHasBecomeUnlogged(t *testing.T) {

@@ -59,9 +59,9 @@ const signatureSQL = `encode(sha256(textsend(concat_ws(' ', c.oid, c.relpersiste
 	(select array_agg((attname, atttypid, atttypmod, attcollation, attnotnull, atthasdef, attgenerated) order by attnum)
 		from pg_attribute where attrelid = c.oid and attnum > 0)))), 'hex')`
 
-// unloggedPartitionSQL does without pg_partition_tree, which would lock every partition.
-const unloggedPartitionSQL = `exists (with recursive tree (id) as (select c.oid union all select inhrelid from tree join pg_inherits on inhparent = id)
-	select from tree where (select relpersistence from pg_class where oid = id) <> 'p')`
+// unsafePartitionSQL finds an unlogged or foreign one. It does without pg_partition_tree, which would lock every partition.
+const unsafePartitionSQL = `exists (with recursive tree (id) as (select c.oid union all select inhrelid from tree join pg_inherits on inhparent = id)
+	select from tree where (select relpersistence <> 'p' or relkind = 'f' from pg_class where oid = id))`
 
 // walkEvery spares most transactions that check, whose cost grows with the partitions.
 const walkEvery = 5 * time.Second
@@ -82,7 +82,7 @@ const wordAltered = "twg: table altered"
 func (r *relation) pinSQL(name string, withPartitions bool) string {
 	same := fmt.Sprintf("%s = '%s'", signatureSQL, r.signature)
 	if withPartitions {
-		same += " and not " + unloggedPartitionSQL
+		same += " and not " + unsafePartitionSQL
 	}
 	return fmt.Sprintf("lock table only %s in row exclusive mode; select (case when %s then '1' else '%s' end)::integer from pg_class c where c.oid = %s::regclass; ",
 		name, same, wordAltered, pgstore.Literal(name))
