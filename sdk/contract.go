@@ -26,6 +26,9 @@ type Column struct {
 	Type     Type   `json:"type"`
 	Nullable bool   `json:"nullable,omitempty"`
 	Doc      string `json:"doc,omitempty"`
+	// Escapable says that a string or json column is read by people. A sink that may be unable
+	// to store a character should write an escape for it rather than refuse the row.
+	Escapable bool `json:"escapable,omitempty"`
 }
 
 // WithContracts returns s with the contracts of a sink's pipeline.

@@ -1169,6 +1169,7 @@ type Column struct {
 	Type          *ColumnType            `protobuf:"bytes,2,opt,name=type,proto3" json:"type,omitempty"`
 	Nullable      bool                   `protobuf:"varint,3,opt,name=nullable,proto3" json:"nullable,omitempty"`
 	Doc           string                 `protobuf:"bytes,4,opt,name=doc,proto3" json:"doc,omitempty"`
+	Escapable     bool                   `protobuf:"varint,5,opt,name=escapable,proto3" json:"escapable,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1229,6 +1230,13 @@ func (x *Column) GetDoc() string {
 		return x.Doc
 	}
 	return ""
+}
+
+func (x *Column) GetEscapable() bool {
+	if x != nil {
+		return x.Escapable
+	}
+	return false
 }
 
 type ColumnType struct {
@@ -8843,12 +8851,13 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\n" +
 	"event_time\x18\x06 \x01(\tR\teventTime\x12\x16\n" +
 	"\x06topics\x18\a \x03(\fR\x06topics\x12 \n" +
-	"\vindivisible\x18\b \x01(\bR\vindivisible\"r\n" +
+	"\vindivisible\x18\b \x01(\bR\vindivisible\"\x90\x01\n" +
 	"\x06Column\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12&\n" +
 	"\x04type\x18\x02 \x01(\v2\x12.twg.v1.ColumnTypeR\x04type\x12\x1a\n" +
 	"\bnullable\x18\x03 \x01(\bR\bnullable\x12\x10\n" +
-	"\x03doc\x18\x04 \x01(\tR\x03doc\"\xce\x01\n" +
+	"\x03doc\x18\x04 \x01(\tR\x03doc\x12\x1c\n" +
+	"\tescapable\x18\x05 \x01(\bR\tescapable\"\xce\x01\n" +
 	"\n" +
 	"ColumnType\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x1c\n" +

@@ -16,11 +16,11 @@ func fromContract(c *twgpb.Contract) sdk.Contract {
 }
 
 func toColumn(c sdk.Column) *twgpb.Column {
-	return &twgpb.Column{Name: c.Name, Type: toColumnType(c.Type), Nullable: c.Nullable, Doc: text(c.Doc)}
+	return &twgpb.Column{Name: c.Name, Type: toColumnType(c.Type), Nullable: c.Nullable, Escapable: c.Escapable, Doc: text(c.Doc)}
 }
 
 func fromColumn(c *twgpb.Column) sdk.Column {
-	return sdk.Column{Name: c.Name, Type: fromColumnType(c.Type), Nullable: c.Nullable, Doc: c.Doc}
+	return sdk.Column{Name: c.Name, Type: fromColumnType(c.Type), Nullable: c.Nullable, Escapable: c.Escapable, Doc: c.Doc}
 }
 
 func toColumnType(t sdk.Type) *twgpb.ColumnType {

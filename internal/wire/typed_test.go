@@ -19,7 +19,7 @@ import (
 var (
 	someContracts = []sdk.Contract{{Name: "n", Version: "v", Doc: "d", PrimaryKey: []string{"a"}, EventTime: "b", Topics: []string{"\xff"}, Columns: []sdk.Column{
 		{Name: "a", Doc: "x", Type: sdk.Type{Kind: sdk.TypeList, Elem: &sdk.Type{Kind: sdk.TypeDecimal, Precision: 9, Scale: 2}}},
-		{Name: "b", Nullable: true, Type: sdk.Type{Kind: sdk.TypeStruct, Fields: []sdk.Column{{Name: "c", Type: sdk.Type{Kind: sdk.TypeTimestamp, Unit: sdk.Seconds, Local: true}}}}},
+		{Name: "b", Nullable: true, Escapable: true, Type: sdk.Type{Kind: sdk.TypeStruct, Fields: []sdk.Column{{Name: "c", Type: sdk.Type{Kind: sdk.TypeTimestamp, Unit: sdk.Seconds, Local: true}}}}},
 	}}}
 	typedCaps = sdk.Capabilities{Durable: true, Shapes: []sdk.Shape{sdk.ShapeTable}, Upserts: true, KeepsRefused: true}
 )

@@ -41,6 +41,11 @@ func (c column) unread() column {
 	return c
 }
 
+// isProse is true of text that twg never reads back.
+func (c column) isProse() bool {
+	return c.read == nil && (c.typ.Kind == sdk.TypeString || c.typ.Kind == sdk.TypeJSON)
+}
+
 func text[T ~string](name string, field func(*Entry) *T) column {
 	return column{name, sdk.Type{Kind: sdk.TypeString},
 		func(b array.Builder, e *Entry) { b.(*array.StringBuilder).Append(storable(string(*field(e)))) },

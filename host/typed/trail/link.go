@@ -1,6 +1,7 @@
 package trail
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -78,7 +79,8 @@ func (l *Link) await(ctx context.Context) (o sdk.Outcome, _ error) {
 	}
 	switch {
 	case o.Kind == sdk.Rejected || len(o.Kept) > 0:
-		return o, sdk.Errorf(sdk.KindFatal, "", "its table refuses a row; look for constraints, triggers and size limits. %s", o.Reason)
+		return o, sdk.Errorf(sdk.KindFatal, "", "the trail's table refuses a row; look for constraints, triggers and size limits. %s",
+			cmp.Or(o.Reason, "The cause is with that sink's refused records, in PostgreSQL in TABLE_refused"))
 	case o.Kind != sdk.Durable && o.Kind != sdk.Written:
 		return o, errors.New(o.Reason)
 	}

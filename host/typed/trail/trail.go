@@ -53,7 +53,7 @@ func (t Trail) Contract() sdk.Contract {
 		c.Name, c.Doc, c.Indivisible = "audit", "What became of the records of a pipeline.", true
 	}
 	for _, col := range t.columns() {
-		c.Columns = append(c.Columns, sdk.Column{Name: col.name, Type: col.typ, Nullable: true})
+		c.Columns = append(c.Columns, sdk.Column{Name: col.name, Type: col.typ, Nullable: true, Escapable: col.isProse()})
 	}
 	return c
 }

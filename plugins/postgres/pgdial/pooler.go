@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-var errSharedBackend = unfitf("a connection pooler in transaction or statement mode is in between, and twg needs a session of its own; set pool_mode = session for this database or user, or name the server itself in dsn")
+var errSharedBackend = unfitf("a connection pooler in transaction or statement mode is in between, and twg needs a session of its own; set pool_mode = session for this database or user (for pgpool, send twg to the primary only), or name the server itself in dsn")
 
 // ownBackend returns the pid of the connection's backend, after making sure that
 // it serves nobody else. A proxy gives itself away by announcing another pid.

@@ -77,7 +77,7 @@ func (st *Store) find(ctx context.Context, q querier, streams []sdk.Stream, l lo
 		out[k] = s
 		return nil
 	})
-	return out, err
+	return out, nameUnencodable(err, streams)
 }
 
 func findSQL(l lock) string {
@@ -104,7 +104,7 @@ func (st *Store) ensure(ctx context.Context, q querier, streams []sdk.Stream) er
 	_, err := q.Exec(ctx, `insert into `+st.t.streams+` (target, cluster, topic, incarnation, partition)
 		select $1, * from unnest($2::text[], $3::text[], $4::text[], $5::integer[]) order by 2, 3, 4, 5 on conflict do nothing`,
 		st.target, n.cluster, n.topic, n.incarnation, n.partition)
-	return err
+	return nameUnencodable(err, streams)
 }
 
 // columns are streams as arrays.

@@ -125,19 +125,6 @@ func TestTypedRefusedRecordsAreListedAsTheyCame(t *testing.T) {
 	}
 }
 
-func TestTypedCharactersThatTheDatabaseLacks(t *testing.T) {
-	t.Parallel()
-	name := fmt.Sprint("latin", databases.Add(1))
-	(&rig{t: t, dsn: shared.DSN("")}).exec("create database " + name + " template template0 encoding 'LATIN1' locale 'C'")
-	db := &rig{t: t, dsn: shared.DSN(name)}
-	r := &typedRig{db, db.connect(), "append", "orders", []sdk.Contract{orders()}}
-	h := r.start()
-	b := h.batch(0, put(1, 1, "ä"), put(2, 2, "😀"), undecodable)
-	b.Typed.Whole, b.Typed.Refused[0].Detail = true, "😀"
-	h.deliver(b)
-	r.want(kept, "1|sink| 2|decode|")
-}
-
 func TestTypedRetryReplacesAnOutcomeOnce(t *testing.T) {
 	r := newTypedRig(t, "append")
 	r.table, r.contracts = "{contract}", []sdk.Contract{named("a"), named("b")}

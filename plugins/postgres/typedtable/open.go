@@ -84,9 +84,12 @@ func (w *Writer) migrate(ctx context.Context, t *target) error {
 	if err != nil || sql == "" {
 		return err
 	}
-	if err := w.exec(ctx, sql); verdict.Code(err) == insufficientPrivilege {
+	switch err := w.exec(ctx, sql); {
+	case verdict.Code(err) == insufficientPrivilege:
 		return sdk.Errorf(sdk.KindFatal, "", "%w. Have a role that may do so run: %s", err, sql)
-	} else if err != nil {
+	case verdict.Code(err) == verdict.Untranslatable:
+		return sdk.Errorf(sdk.KindFatal, "", "the database's encoding cannot hold a name or a doc of contract %q; change that, or use a database in UTF8: %w", t.contract.Name, err)
+	case err != nil:
 		return fmt.Errorf("make what contract %q needs: %w", t.contract.Name, err)
 	}
 	return nil

@@ -110,12 +110,12 @@ func (w *Writer) tryRefused(ctx context.Context, t *target) error {
 	return sideProblem(t.refused, refusedLayout, w.conn.SendBatch(ctx, b).Close())
 }
 
-// sideProblem explains why one of twg's own tables has failed its trial.
+// sideProblem explains why one of twg's own tables has failed its trial. An internal error, as of a proxy, is not the table's fault.
 func sideProblem(name, layout string, err error) error {
 	switch {
 	case err == nil:
 		return nil
-	case verdict.Code(err) != insufficientPrivilege && (verdict.NeedsPerson(err) || Refuses(err)):
+	case verdict.Code(err) != insufficientPrivilege && !strings.HasPrefix(verdict.Code(err), "XX") && (verdict.NeedsPerson(err) || Refuses(err)):
 		return sdk.Errorf(sdk.KindFatal, "", "twg cannot use %s: %w. Rename that table, or give it these columns: %s", name, err, layout)
 	}
 	return fmt.Errorf("try %s: %w", name, err)

@@ -63,6 +63,9 @@ func NeedsPerson(err error) bool {
 	return v == Denied || v == Data
 }
 
+// Untranslatable is the code for a character that the database's encoding lacks.
+const Untranslatable = "22P05"
+
 func endsConnection(pg *pgconn.PgError) bool {
 	return slices.ContainsFunc([]string{pg.Severity, pg.SeverityUnlocalized}, func(s string) bool { return s == "FATAL" || s == "PANIC" })
 }
