@@ -97,7 +97,10 @@ func (c *inferCmd) ofService(ctx context.Context, a *app, f *checkedFile) (*infe
 	}
 	result, err := infer.Contract(c.name(origin), s)
 	if errors.Is(err, infer.ErrHasSchema) {
-		return c.ofSubject(ctx, f.config, s.Records[0].Stream.Topic+"-value")
+		if result, err = c.ofSubject(ctx, f.config, s.Records[0].Stream.Topic+"-value"); err == nil {
+			result.NoteWindow(s)
+		}
+		return result, err
 	}
 	return result, shown(exitUsage, f.config.Secrets, origin, err)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/twg-io/twg/host/contract"
 	"github.com/twg-io/twg/host/contract/preview"
 	"github.com/twg-io/twg/host/contract/sample"
+	"github.com/twg-io/twg/host/contract/spec"
 )
 
 type previewCmd struct {
@@ -97,6 +98,9 @@ func (c *previewCmd) records(ctx context.Context, a *app, f *checkedFile, p *che
 	topics := slices.Sorted(maps.Keys(p.routes().Topics))
 	if c.Topic == "" && len(topics) > 1 && len(p.Contracts) > 1 {
 		return nil, usageError("say with --topic whose records %s holds: %s", c.Sample, f.config.Secrets.Hide(strings.Join(topics, ", ")))
+	}
+	if c.Format == "" && !slices.ContainsFunc(p.Contracts, func(c spec.Contract) bool { return !c.Format.Primitive() }) {
+		c.Format = string(spec.String)
 	}
 	return c.fromFile(a, c.Sample, cmp.Or(c.Topic, cmp.Or(topics...), "sample"))
 }

@@ -34,8 +34,8 @@ var boolType = sdk.Type{Kind: sdk.TypeBool}
 
 func (c *compiler) compile() {
 	c.checkFormat()
-	c.checkRecordKeys()
 	c.when = c.expression("when", c.spec.When, recordVariables, boolType)
+	c.checkRecordKeys()
 	if len(c.spec.Columns) == 0 {
 		inSchema := c.spec.Schema != spec.Schema{} || c.spec.Format == spec.Avro || c.spec.Format == spec.Protobuf
 		c.require(inSchema, "", "No columns", "Add column blocks; `twg contract infer` writes them from sample records.")

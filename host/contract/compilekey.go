@@ -12,6 +12,14 @@ func (c *compiler) checkRecordKeys() {
 		"key_format", "Two formats for keys", "Set either key_format or a schema for keys.")
 	c.require(s.Tombstones != spec.RowTombstones || !c.enveloped(),
 		"tombstones", "Tombstones in an envelope", `A change event's tombstone has no row. To keep deletes, add a column for the operation.`)
+	c.require(s.Tombstones != spec.RowTombstones || s.Schema.Message == "" && !c.whenReadsValue(),
+		"tombstones", "Tombstones that cannot be told apart", "A tombstone has no value and no message. Choose this contract's records by key, headers or topic.")
+}
+
+func (c *Contract) whenReadsValue() bool {
+	return c.when != nil && slices.ContainsFunc(slices.Collect(c.when.Inputs()), func(i int) bool {
+		return recordVariables[i].Name == "value" || recordVariables[i].Name == "schema"
+	})
 }
 
 // checkOrigin refuses a column that no record of the contract can fill.
@@ -38,11 +46,25 @@ func (c *compiler) compileKey() {
 		c.require(scalar(f.Type), attribute, summary, "Column %q is of type %s, which cannot be a key.", name, f.Type.Kind)
 		c.key, f.inKey = append(c.key, i), true
 	}
-	c.require(c.key == nil || c.spec.Keys.Window == "" || c.keyHas(fromWindowStart, fromWindowEnd, fromExpr), attribute, summary,
+	c.findKeyLeaves()
+	c.require(c.key == nil || c.spec.Keys.Window == "" || c.keyHas(fromWindowStart, fromWindowEnd), attribute, summary,
 		`A key's windows would replace and delete each other. Include a column with from = "window_start".`)
 }
 
-// keyHas reports whether a column of the primary key has one of the origins.
+// keyHas reports whether the primary key consists or is computed of a column with one of the origins.
 func (c *Contract) keyHas(origins ...origin) bool {
-	return slices.ContainsFunc(c.key, func(i int) bool { return slices.Contains(origins, c.fields[i].origin) })
+	return slices.ContainsFunc(c.keyLeaves, func(i int) bool { return slices.Contains(origins, c.fields[i].origin) })
+}
+
+func (c *compiler) findKeyLeaves() {
+	needed := slices.Clone(c.key)
+	for i, f := range slices.Backward(c.fields) {
+		switch {
+		case !slices.Contains(needed, i):
+		case f.program != nil:
+			needed = slices.AppendSeq(needed, f.program.Inputs())
+		default:
+			c.keyLeaves = append(c.keyLeaves, i)
+		}
+	}
 }

@@ -27,6 +27,8 @@ type Contract struct {
 	fields     []*field
 	// key and checked number the fields of the primary key and those with checks.
 	key, checked []int
+	// keyLeaves are the fields that the key consists or is computed of.
+	keyLeaves    []int
 	when, filter *expr.Program
 	rules        []*expr.Program
 }

@@ -20,7 +20,7 @@ func (b *builder) deleteByRecordKey() *verdict {
 		b.setDialect(&b.reader.keyPart)
 		if key.Kind() >= value.List {
 			b.spreadKey(key, inputs)
-		} else if len(inputs) == 1 && !b.keyHas(fromKey) { // or else the key is that other column
+		} else if len(inputs) == 1 && (len(b.key) == 1 || !b.keyHas(fromKey)) { // or else the key is that other column
 			if key.Untyped() {
 				key, _ = b.reader.plainKey(&own, inputs[0].Type.Kind) // it was read a moment ago
 			}
@@ -41,15 +41,8 @@ func (b *builder) keyInputs() []*cell {
 
 // keySources also has those from outside the value.
 func (b *builder) keySources() (inputs []*cell) {
-	needed := slices.Clone(b.key)
-	for i := len(b.cells) - 1; i >= 0; i-- {
-		switch c := &b.cells[i]; {
-		case !slices.Contains(needed, i):
-		case c.origin == fromExpr:
-			needed = slices.AppendSeq(needed, c.program.Inputs())
-		default:
-			inputs = append(inputs, c)
-		}
+	for _, i := range b.keyLeaves {
+		inputs = append(inputs, &b.cells[i])
 	}
 	return inputs
 }

@@ -80,7 +80,7 @@ func (b *builder) windowPart(c *cell) (value.Value, error) {
 func (b *builder) withKeyAdvice(err error) error {
 	key, _ := b.reader.key()
 	if (key.Untyped() || key.Kind() == value.Bytes) && b.spec.Keys.Format == "" && serde.IsBinary([]byte(key.Text())) {
-		return fmt.Errorf("%w; a binary number needs key_format, and a windowed key key_window", err)
+		return fmt.Errorf(`%w; a binary number needs key_format, and a windowed key the right key_window, "time" or "session"`, err)
 	}
 	return err
 }

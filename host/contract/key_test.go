@@ -72,9 +72,11 @@ func TestContractsReadKeysEachInItsWay(t *testing.T) {
 }
 
 func TestAKeyIsNotTwoPartsOfThePrimaryKey(t *testing.T) {
-	s := plain("customer int64; from key", "id int64")
-	s.PrimaryKey = []string{"customer", "id"}
-	expect(t, setOf(s), Upsert, `3 => tombstone -> !does not say which`)
+	s := plain("customer int64; from key", "computed int64; expr customer", "id int64")
+	for _, first := range []string{"customer", "computed"} {
+		s.PrimaryKey = []string{first, "id"}
+		expect(t, setOf(s), Upsert, `3 => tombstone -> !does not say which`)
+	}
 }
 
 func TestTombstonesThatDeleteNothing(t *testing.T) {
@@ -96,8 +98,19 @@ func TestATombstoneIsARowOnlyOfItsOwnContract(t *testing.T) {
 	a.Name, a.When, c.Tombstones = "a", `headers.type == "a"`, spec.RowTombstones
 	expect(t, setOf(a, c), Upsert, "type=a @ 1 => tombstone -> a: delete 1\ntype=c @ 1 => tombstone -> 1")
 	expect(t, setOf(a, c), Append, "type=a @ 1 => tombstone -> filtered\ntype=c @ 1 => tombstone -> 1")
-	c.When = "value.n == 1"
-	expect(t, setOf(c), Append, "1 => tombstone -> !decided without the value")
+	a.When = "value.n == 1"
+	expect(t, setOf(a, c), Upsert, "1 => tombstone -> a: delete 1 + 1")
+	c.When, c.Keys.Format = "key > 0", spec.Int64
+	expect(t, setOf(a, c), Upsert, "1 => tombstone -> !the key cannot be read")
+}
+
+func TestARefusedTombstoneChangesNoTable(t *testing.T) {
+	a, refuses, needsValue := keyed("id int64"), keyed("id int64"), keyed("id int64")
+	a.Name, a.When, refuses.When = "a", "value.n == 1", "value.n == 2"
+	refuses.Tombstones, needsValue.Tombstones = spec.RefuseTombstones, spec.RowTombstones
+	for _, set := range []*Set{setOf(a, refuses), setOf(refuses, a), setOf(a, needsValue)} {
+		expect(t, set, Upsert, "1 => tombstone -> !contract")
+	}
 }
 
 func TestKeysAndFormatsThatCannotWork(t *testing.T) {
@@ -106,8 +119,10 @@ func TestKeysAndFormatsThatCannotWork(t *testing.T) {
 		`Write from = "value"`: {Format: spec.Int64, Columns: columns("a int64")},
 		"needs key_window":     plain("a int64; from window_start"),
 		"have the end":         withKeys(plain("a int64; from window_end"), "", spec.TimeWindow),
-		"replace and delete":   withKeys(keyed("a int64"), "", spec.TimeWindow),
+		"replace and delete":   withKeys(keyed("a int64; expr 1"), "", spec.TimeWindow),
 		"either key_format":    withKeys(spec.Contract{Schema: spec.Schema{KeyFile: "k.avsc"}}, spec.Int64, ""),
+		"has no value":         {When: "value.n == 1", Tombstones: spec.RowTombstones},
+		"no message":           {Schema: spec.Schema{Message: "P"}, Tombstones: spec.RowTombstones},
 		"has no row":           {Envelope: spec.Debezium, Tombstones: spec.RowTombstones},
 	} {
 		if _, problems := Compile(s, Options{}); problems == nil || !strings.Contains(problems.Err().Error(), want) {

@@ -1,6 +1,7 @@
 package contract
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 
@@ -8,28 +9,47 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// dispatchTombstone makes a row of it if it is certainly of a contract that wants that.
+var errTombstone = errors.New(`the record is a tombstone, and the contract has tombstones = "refuse": delete its rows yourself, or remove that setting and retry if the key is the primary key`)
+
+// dispatchTombstone first asks the contracts that would refuse it or make it a row, since a refused record must change no table.
 func (cv *Converter) dispatchTombstone(route []int) (int, *verdict) {
-	if cv.record.payload != nil || !slices.ContainsFunc(route, cv.wantsTombstoneRows) {
-		return cv.deleteEverywhere(route)
-	}
 	for n, i := range route {
+		if !slices.ContainsFunc(route[n:], cv.interceptsTombstones) {
+			break
+		}
 		b := cv.builders[i]
-		b.reader.read()
-		switch answer, v := b.claim(); {
+		switch answer, v := b.claimTombstone(); {
 		case v != nil:
 			return i, v
-		case answer == claims && cv.wantsTombstoneRows(i):
-			return i, b.settle(b.judgeFitting(nil))
-		case answer == claims && b.spec.Schema.Message == "":
+		case answer != declines && b.spec.Tombstones == spec.RowTombstones:
+			return i, cv.writeTombstone(b, answer, route[:n])
+		case answer != declines && cv.interceptsTombstones(i):
+			return i, refuse(sdk.RefusedByContract, "tombstones", errTombstone)
+		case answer == claims:
 			return cv.deleteEverywhere(route[:n+1])
 		}
 	}
 	return cv.deleteEverywhere(route)
 }
 
-func (cv *Converter) wantsTombstoneRows(i int) bool {
-	return cv.builders[i].spec.Tombstones == spec.RowTombstones
+func (cv *Converter) interceptsTombstones(i int) bool {
+	b := cv.builders[i]
+	return b.spec.Tombstones == spec.RowTombstones || b.spec.Tombstones == spec.RefuseTombstones && b.upsert
+}
+
+// writeTombstone makes it a row of b. It stays a delete for the earlier contracts that could have matched.
+func (cv *Converter) writeTombstone(b *builder, answer claim, earlier []int) *verdict {
+	if answer == cannotTell {
+		_, err := b.reader.key() // nothing else that its when may read can be unknown
+		return undecoded(cmp.Or(err, errUnclaimed))
+	}
+	v := b.settle(b.judgeFitting(nil))
+	if len(earlier) > 0 && (v == nil || v == filtered) {
+		if _, deleted := cv.deleteEverywhere(earlier); deleted.pending() {
+			return deleted
+		}
+	}
+	return v
 }
 
 // deleteEverywhere deletes a key from every table that may hold it, as compaction
@@ -55,31 +75,30 @@ func (cv *Converter) deleteEverywhere(route []int) (int, *verdict) {
 }
 
 func (b *builder) offerTombstone() (claim, *verdict) {
-	if b.reader.read(); !b.upsert && b.spec.Tombstones != spec.RowTombstones || !b.reader.tombstone {
+	if !b.upsert {
 		return declines, nil
 	}
-	answer, v := b.claim()
+	answer, v := b.claimTombstone()
 	if v == nil && answer != declines {
 		v = b.takeTombstone()
 	}
+	return answer, v
+}
+
+func (b *builder) claimTombstone() (claim, *verdict) {
+	if b.reader.read(); !b.reader.tombstone {
+		return declines, nil
+	}
+	answer, v := b.claim()
 	if answer == claims && b.spec.Schema.Message != "" {
 		answer = cannotTell
 	}
 	return answer, v
 }
 
-var errTombstone = errors.New(`the record is a tombstone, and the contract has tombstones = "refuse": delete the rows that it means yourself`)
-
-var errUndecided = errors.New(`tombstones = "row" needs a when that can be decided without the value, and a readable key if it uses that`)
-
 func (b *builder) takeTombstone() *verdict {
-	switch b.spec.Tombstones {
-	case spec.FilterTombstones:
+	if b.spec.Tombstones == spec.FilterTombstones {
 		return filtered
-	case spec.RefuseTombstones:
-		return refuse(sdk.RefusedByContract, "tombstones", errTombstone)
-	case spec.RowTombstones:
-		return refuse(sdk.RefusedByContract, "when", errUndecided)
 	}
 	v := b.deleteByRecordKey()
 	if v != nil && !v.pending() && b.debezium() {

@@ -11,10 +11,10 @@ import (
 	"github.com/twg-io/twg/host/contract/value"
 )
 
-// numberFormat recognizes binary integers by their common width, and a sign in at least one.
-func numberFormat(parts [][]byte, sign func([]byte) bool) spec.Format {
+// numberFormat is that of the integers which all parts could be.
+func numberFormat(parts [][]byte) spec.Format {
 	for _, f := range []spec.Format{spec.Int32, spec.Int64} {
-		if all(parts, func(b []byte) bool { return len(b) == serde.Width(f) }) && slices.ContainsFunc(parts, sign) {
+		if all(parts, func(b []byte) bool { return len(b) == serde.Width(f) }) {
 			return f
 		}
 	}
@@ -38,12 +38,38 @@ func partsOf(s *sample.Sample, part func(sample.Record) []byte) (parts [][]byte)
 
 func (r *Result) chooseKeyFormat(s *sample.Sample) {
 	keys := &r.Contract.Keys
-	if keys.Window = windowOf(partsOf(s, func(r sample.Record) []byte { return r.Key })); keys.Window != "" {
-		r.guess("", fmt.Sprintf("The keys seem to end with a %s window of Kafka Streams.", keys.Window))
-	}
-	if keys.Format = numberFormat(partsOf(s, r.innerKey), serde.IsBinary); keys.Format != "" {
+	r.chooseWindow(s)
+	if keys.Format = numberFormat(partsOf(s, r.innerKey)); keys.Format == "" || !slices.ContainsFunc(s.Records, r.keyIsInteger) {
+		keys.Format = ""
+	} else {
 		r.guess("", fmt.Sprintf("The keys are %d bytes that are no text, and are taken for integers.", serde.Width(keys.Format)))
 	}
+}
+
+// keyIsInteger tells it from a float, a key with a schema, and text.
+func (r *Result) keyIsInteger(record sample.Record) bool {
+	key := r.innerKey(record)
+	if isSmall(key) || !serde.IsBinary(key) {
+		return isSmall(key)
+	}
+	digits := r.decodeKey(record).Text()
+	return digits != "0" && bytes.Contains(record.Value, []byte(digits))
+}
+
+// NoteWindow takes back the key of a contract from a schema if the sample's keys have more than that shows.
+func (r *Result) NoteWindow(s *sample.Sample) {
+	if r.chooseWindow(s) {
+		r.Contract.PrimaryKey = nil
+		r.guess("", `So no primary_key is set: it also needs a column with from = "window_start", and for sessions one with "window_end".`)
+	}
+}
+
+func (r *Result) chooseWindow(s *sample.Sample) bool {
+	kind := windowOf(partsOf(s, func(r sample.Record) []byte { return r.Key }))
+	if r.Contract.Keys.Window = kind; kind != "" {
+		r.guess("", fmt.Sprintf("The keys seem to end with a %s window of Kafka Streams.", kind))
+	}
+	return kind != ""
 }
 
 // windowOf believes in windows between the years 2000 and 2100.

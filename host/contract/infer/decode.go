@@ -53,7 +53,8 @@ func (r *Result) decode(s *sample.Sample) (rows []row, err error) {
 func hasSchemaID(r sample.Record) bool { return len(r.Value) >= 5 && r.Value[0] == 0 }
 
 func (r *Result) chooseFormat(s *sample.Sample) func(*value.Tree, sample.Record) error {
-	if f := numberFormat(partsOf(s, func(r sample.Record) []byte { return r.Value }), isSmall); f != "" {
+	values := partsOf(s, func(r sample.Record) []byte { return r.Value })
+	if f := numberFormat(values); f != "" && slices.ContainsFunc(values, isSmall) {
 		r.Contract.Format = f
 		return func(t *value.Tree, r sample.Record) error { return serde.Decode(t, f, r.Value) }
 	}

@@ -70,7 +70,7 @@ func Contract(name string, s *sample.Sample) (*Result, error) {
 	rows = withoutStrays(rows)
 	fields := r.fields(rows)
 	key := r.keyFields(fields, rows)
-	if r.Contract.Envelope == "" {
+	if r.Contract.Envelope == "" || r.Contract.Keys.Window != "" {
 		fields = slices.Concat(fields, slices.DeleteFunc(slices.Clone(key), (*field).inValue), r.headerFields(rows))
 	}
 	nameAll(fields)
@@ -79,6 +79,7 @@ func Contract(name string, s *sample.Sample) (*Result, error) {
 	}
 	r.findKey(fields, key, rows)
 	r.guardTombstones(fields, rows)
+	r.allowMissingKeys(fields)
 	return r, r.try(&sample.Sample{Records: s.Records[:r.Records]})
 }
 

@@ -51,12 +51,12 @@ func canBeKey(c sdk.Column) bool {
 	return !c.Nullable && c.Type.Kind != sdk.TypeJSON && c.Type.Kind != sdk.TypeList
 }
 
-// choosePlainKey trusts a key that the value does not repeat only where the topic shows that it is a table.
+// choosePlainKey trusts a key that the value does not repeat only where the topic shows that it is a table, and has no other.
 func (r *Result) choosePlainKey(key []string, repeated bool, candidates []string) {
 	switch {
 	case r.Contract.Keys.Window != "":
 		r.chooseKey(key, nil)
-	case repeated || r.hasTombstones && !r.hasEvents:
+	case repeated || r.hasTombstones && !r.hasEvents && candidates == nil:
 		r.chooseKey(key, candidates)
 	case key != nil:
 		r.chooseKey(nil, append(candidates, strings.Join(key, " with ")))
@@ -98,14 +98,19 @@ func (r *Result) guardTombstones(fields []*field, rows []row) {
 		return
 	}
 	f := fields[slices.IndexFunc(fields, func(f *field) bool { return f.name == r.Contract.PrimaryKey[0] })]
-	if all(present(keys.values), is(value.Object)) && len(f.path) == 1 {
-		keys = keys.child(f.path[0])
+	for i, key := range keys.values {
+		if key.Kind() < value.List {
+			continue
+		}
+		if keys.values[i] = key.At(f.path); keys.values[i] == nil { // as a tombstone's is looked up
+			keys.values[i] = key.Field(f.name)
+		}
 	}
-	if f.repeats(keys) {
+	if !f.inValue() || f.repeats(keys) {
 		return
 	}
 	r.Contract.Tombstones = spec.RefuseTombstones
-	r.guess("", fmt.Sprintf("Tombstones are refused, because the records' keys are not their %s and would delete other rows.", f.name))
+	r.guess("", fmt.Sprintf("Tombstones are refused, because the records' keys are not always their %s and could delete other rows.", f.name))
 }
 
 func spell(v value.Value) string { return strings.Trim(string(v.AppendJSON(nil)), `"`) }

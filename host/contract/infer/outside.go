@@ -1,7 +1,7 @@
 package infer
 
 import (
-	"fmt"
+	"encoding/hex"
 	"slices"
 	"strings"
 
@@ -9,7 +9,6 @@ import (
 	"github.com/twg-io/twg/host/contract/spec"
 	"github.com/twg-io/twg/host/contract/value"
 	"github.com/twg-io/twg/sdk"
-	"github.com/twg-io/twg/sdk/frame"
 )
 
 func fieldOf(rows []row, origin, label string, add func(*value.Tree, row)) *field {
@@ -27,6 +26,9 @@ func (r *Result) keyFields(fields []*field, rows []row) (parts []*field) {
 	keys := keysOf(rows)
 	if len(present(keys.values)) == 0 {
 		return nil
+	}
+	if r.Contract.Keys.Window != "" {
+		fields = nil // an aggregate may equal its key by chance
 	}
 	names, _ := memberNames(keys.values)
 	if len(names) == 0 || len(names) > maxMembers || !all(present(keys.values), is(value.Object)) || slices.ContainsFunc(names, unwritable) {
@@ -57,7 +59,20 @@ func copyOr(key *field, fields []*field) *field {
 }
 
 func (f *field) repeats(key *field) bool {
-	return slices.EqualFunc(f.values, key.values, func(v, k value.Value) bool { return k == nil || v != nil && spell(v) == spell(k) })
+	return slices.EqualFunc(f.values, key.values, func(v, k value.Value) bool { return k == nil || v != nil && (spell(v) == spell(k) || spellsUUID(v, k)) })
+}
+
+func spellsUUID(v, key value.Value) bool {
+	return len(key.Text()) == 16 && likeUUID(v) && strings.EqualFold(strings.ReplaceAll(v.Text(), "-", ""), hex.EncodeToString([]byte(key.Text())))
+}
+
+// allowMissingKeys keeps a column that is only informative from refusing records.
+func (r *Result) allowMissingKeys(fields []*field) {
+	for i, f := range fields {
+		if f.origin == "key" && !slices.Contains(r.Contract.PrimaryKey, f.name) {
+			r.Contract.Columns[i].Nullable = true
+		}
+	}
 }
 
 func (r *Result) windowFields(rows []row) (bounds []*field) {
@@ -71,47 +86,6 @@ func (r *Result) windowFields(rows []row) (bounds []*field) {
 		}))
 	}
 	return bounds
-}
-
-// headerFields are the attributes of CloudEvents. Other headers are mostly about transport, so they are only named.
-func (r *Result) headerFields(rows []row) (fields []*field) {
-	var others []string
-	for _, name := range r.headerNames(rows) {
-		if strings.HasPrefix(name, "ce_") && name == Name(name, "") {
-			fields = append(fields, fieldOf(rows, "header:"+name, name, func(t *value.Tree, r row) { addHeader(t, r.record.Headers, name) }))
-		} else {
-			others = append(others, name)
-		}
-	}
-	if others != nil {
-		r.guess("", fmt.Sprintf(`The table keeps these headers only in a column with from = "header:NAME": %+.40q.`, others))
-	}
-	if r.hasEvents = fields != nil; r.hasEvents && r.hasTombstones {
-		r.guess("", `Events without data count as tombstones. To keep them, set tombstones = "row" and make the value's columns nullable.`)
-	}
-	return fields
-}
-
-func (r *Result) headerNames(rows []row) (names []string) {
-	for _, row := range rows {
-		for _, h := range row.record.Headers {
-			if len(names) < maxMembers && !slices.Contains(names, h.Name) && (h.Name != value.CSVHeader || r.Contract.Format != spec.CSV) {
-				names = append(names, h.Name)
-			}
-		}
-	}
-	return names
-}
-
-func addHeader(t *value.Tree, headers []frame.Header, name string) {
-	for _, h := range slices.Backward(headers) {
-		if h.Name == name {
-			if h.Value != nil {
-				t.Plain(h.Value)
-			}
-			return
-		}
-	}
 }
 
 // chooseOutside types a key or a header. Those are names more often than numbers, so text stays text unless it is a time.

@@ -9,6 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/twg-io/twg/host/contract/spec"
 	"github.com/twg-io/twg/sdk/frame"
 )
 
@@ -19,18 +20,23 @@ var start, end = long(1700000000000), long(1700000060000)
 func TestWhatKeysHold(t *testing.T) {
 	for _, c := range []struct{ records, columns, settings string }{
 		{`3 => {"id":7,"customer":3} | 3 => tombstone`, "id int64; customer int64; key [id]", "json refuse"},
-		{`3 => {"id":7}`, "id int64; key string key; key [id]", "json refuse"},
-		{`{"id":3} => {"id":7}`, "id int64; key_id int64 key:/id; key [id]", "json refuse"},
+		{`3 => {"id":7}`, "id int64; key string key null; key [id]", "json refuse"},
+		{`{"id":3} => {"id":7}`, "id int64; key_id int64 key:/id null; key [id]", "json refuse"},
 		{`7 => {"id":7} | {"id":8}`, "id int64; key [id]", "json"},
-		{`a => {"n":1}`, "n int64; key string key", "json"},
+		{`a => {"n":1}`, "n int64; key string key null", "json"},
 		{`a => {"n":1} | a => tombstone`, "n int64; key string key; key [key]", "json"},
 		{`{"a":1,"b":2} => {"a":1} | {"a":1,"b":2} => tombstone`, "a int64; b int64 key:/b; key [a b]", "json"},
 		{long(2) + ` => {"id":2}`, "id int64; key [id]", "json int64"},
+		{`{"id":3} => {"Id":7}`, "id int64 /Id; key_id int64 key:/id null; key [id]", "json refuse"},
+		{`a => {"line_id":1} | b => tombstone`, "line_id int64; key string key null", "json"},
+		{long(1) + long(255) + ` => {"id":"00000000-0000-0001-0000-0000000000ff"}`, "id uuid; key [id]", "json"},
+		{start + ` => {"id":1700000000000}`, "id int64; key [id]", "json int64"},
+		{"K\xf6ln => {\"n\":1}", "n int64; key bytes key null", "json"},
 		{`12345678 => {"id":12345678}`, "id int64; key [id]", "json"},
-		{start + ` => {"n":1}`, "n int64; key int64 key", "json int64"},
-		{"\x00\x01\x02 => {\"n\":1}", "n int64; key bytes key", "json"},
+		{start + ` => {"n":1}`, "n int64; key bytes key null", "json"},
+		{"\x00\x01\x02 => {\"n\":1}", "n int64; key bytes key null", "json"},
 		{"a" + start + " => " + long(5), "value int64 value; key string key; window_start timestamp window_start; key [key window_start]", "int64 time"},
-		{long(2) + end + start + ` => {"id":2}`, "id int64; window_start timestamp window_start; window_end timestamp window_end; key [id window_start window_end]", "json int64 session"},
+		{long(2) + end + start + ` => {"id":2}`, "id int64; key int64 key; window_start timestamp window_start; window_end timestamp window_end; key [key window_start window_end]", "json int64 session"},
 	} {
 		r, err := Contract("orders", sampleOf("", strings.Split(c.records, " | ")...))
 		if err != nil {
@@ -40,6 +46,15 @@ func TestWhatKeysHold(t *testing.T) {
 		settings := strings.Join(strings.Fields(fmt.Sprintln(got.Format, got.Keys.Format, got.Keys.Window, got.Tombstones)), " ")
 		if outline(got) != c.columns || settings != c.settings || r.Refused > 0 {
 			t.Errorf("%q\n got %s (%s), %d refused\nwant %s (%s)", c.records, outline(got), settings, r.Refused, c.columns, c.settings)
+		}
+	}
+}
+
+func TestASchemasKeyDoesNotMergeWindows(t *testing.T) {
+	for key, want := range map[string]int{"a": 1, "a" + start: 0} {
+		r := FromSchema(spec.Contract{PrimaryKey: []string{"u"}}, nil)
+		if r.NoteWindow(sampleOf("", key+" => x")); len(r.Contract.PrimaryKey) != want {
+			t.Errorf("%q: primary key %v", key, r.Contract.PrimaryKey)
 		}
 	}
 }
@@ -57,7 +72,7 @@ func TestCloudEventsKeepTheirAttributes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := outline(r.Contract); got != "n int64; key string key; ce_id string header:ce_id; ce_time timestamp header:ce_time" {
+	if got := outline(r.Contract); got != "n int64; key string key null; ce_id string header:ce_id; ce_time timestamp header:ce_time" {
 		t.Error(got)
 	}
 	if said := fmt.Sprint(r.Guesses); !strings.Contains(said, `["trace"]`) || !strings.Contains(said, `tombstones = "row"`) {

@@ -18,7 +18,7 @@ type FileOptions struct {
 	// Topic and Time are what the records pretend to have.
 	Topic string
 	Time  time.Time
-	// Format is JSON, CSV, or empty to go by the content.
+	// Format is empty to go by the content. In a primitive one, each line is a record.
 	Format spec.Format
 	// At is the JSON pointer of the list of records in a document, "/" if the
 	// document is the record, or empty to guess.
@@ -58,7 +58,7 @@ func (f *file) split() error {
 		return nil
 	case f.options.Format == spec.CSV:
 		return f.splitCSV()
-	case f.options.At == "" && isJSONLines(text):
+	case f.options.Format.Primitive(), f.options.At == "" && isJSONLines(text):
 		f.splitLines()
 		return nil
 	case f.options.Format == spec.JSON || looksLikeJSON.Match(text):

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/twg-io/twg/host/contract/spec"
 )
 
 func gzipped(text string) string {
@@ -66,5 +68,12 @@ func TestFiles(t *testing.T) {
 		if got := describe(FromFile(strings.NewReader(c.text), FileOptions{Records: 3, At: c.at})); !strings.HasPrefix(got, c.want) {
 			t.Errorf("%s:\n got %s\nwant %s", name, got, c.want)
 		}
+	}
+}
+
+func TestStringsAreLines(t *testing.T) {
+	got := describe(FromFile(strings.NewReader("GET /a, 200\nGET /b, 404\n"), FileOptions{Records: 3, Format: spec.String}))
+	if got != "line 1 =GET /a, 200|line 2 =GET /b, 404||" {
+		t.Error(got)
 	}
 }

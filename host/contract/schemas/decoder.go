@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/twg-io/twg/host/contract/protobuf"
+	"github.com/twg-io/twg/host/contract/serde"
 	"github.com/twg-io/twg/host/contract/spec"
 	"github.com/twg-io/twg/host/contract/value"
 )
@@ -24,20 +25,25 @@ type expected struct {
 }
 
 func (r *reading) newDecoder(header value.Header) value.Decoder {
-	return &decoder{reading: r, header: header, writers: map[writerKey]*schema{}}
+	return &decoder{reading: r, header: header, primitive: r.format.Primitive(), writers: map[writerKey]*schema{}}
 }
 
 type decoder struct {
 	*reading
-	header   value.Header
-	writers  map[writerKey]*schema
-	protobuf protobuf.Decoder
+	header value.Header
+	// primitive says that only keys have a schema.
+	primitive bool
+	writers   map[writerKey]*schema
+	protobuf  protobuf.Decoder
 }
 
 func (d *decoder) Value(t *value.Tree, b []byte) error {
 	if d.format == spec.JSON {
 		_, body, _ := unframe(b)
 		return t.JSON(body)
+	}
+	if d.primitive {
+		return serde.Decode(t, d.format, b)
 	}
 	w, found, err := d.byHeader(b, valueIDHeader, d.value.schema)
 	if !found {

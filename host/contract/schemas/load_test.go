@@ -8,6 +8,7 @@ import (
 
 	"github.com/twg-io/twg/host/contract/spec"
 	"github.com/twg-io/twg/sdk"
+	"github.com/twg-io/twg/sdk/frame"
 )
 
 const twoMessages = `syntax = "proto3"; package p; message Key { int64 id = 1; } message Row { string s = 1; int64 id = 2; }`
@@ -27,6 +28,18 @@ func TestKeysHaveAFormatOfTheirOwn(t *testing.T) {
 			w.register("k", "PROTOBUF", twoMessages)+"\x00\x08\x03", w.register("k", "JSON", `{}`)+`{"id":4}`, `5`, `{"id":6}`,
 		), "delete 1 null", "delete 2 null", "delete 3 null", "delete 4 null", "delete 5 null", "delete 6 null")
 	})
+}
+
+func TestAWindowedCountHasAKeyWithASchema(t *testing.T) {
+	const five = "\x00\x00\x00\x00\x00\x00\x00\x05"
+	w, c := &world{T: t}, avroByID
+	key := w.register("k", "", record("Key", idField)) + "\x02" + five
+	c.Format, c.Keys.Window, c.PrimaryKey, c.Columns = spec.Int64, spec.TimeWindow, nil, nil
+	for _, from := range []string{"key:/id", "window_start", "value"} {
+		c.Columns = append(c.Columns, spec.Column{Column: sdk.Column{Name: from, Type: sdk.Type{Kind: sdk.TypeInt64}}, From: from})
+	}
+	w.must(w.load(c))
+	w.expect(w.convert([]string{five}, func(v []byte) *frame.Record { return &frame.Record{Key: []byte(key), Value: v} }), "1 5 5 null")
 }
 
 func TestEachKindOfEventHasItsContract(t *testing.T) {

@@ -23,7 +23,8 @@ func checkSettings(c *spec.Contract) error {
 		}
 	}
 	forbid(binary && s.Registry == nil && s.File == "", "format", "Missing schema", "Set registry or schema_file")
-	forbid(!binary && c.Format != spec.JSON && s != spec.Schema{}, "format", "Format without schemas", `Only "avro", "protobuf" and "json" have one`)
+	onlyForKeys := c.Format.Primitive() && len(c.Columns) > 0 && s.Registry != nil && isFramed(s) && s == spec.Schema{Registry: s.Registry, Framing: s.Framing}
+	forbid(!binary && c.Format != spec.JSON && s != spec.Schema{} && !onlyForKeys, "format", "Format without schemas", `Only "avro", "protobuf" and "json" have one`)
 	forbid(s.Framing != "" && !isFramed(s) && s.Framing != noFraming, "framing", "Unknown framing", `Use "confluent", "header" or "none"`)
 	forbid(s.Subject != "" && (s.Registry == nil || s.File != ""), "subject", "Unused subject", "A subject needs a registry and no schema_file")
 	forbid(s.Version != 0 && (s.Registry == nil || s.File != ""), "version", "Unused version", "A version needs a registry and no schema_file")
