@@ -50,13 +50,12 @@ func (r *reader) adopt(held committedOffsets, topics map[string]topicInfo) {
 // startUnadopted is for a partition whose offset was not copied. A start at "latest" is left
 // from the first cluster, and would skip what was never read there.
 func (r *reader) startUnadopted(a *sdk.Assignment) {
-	from := r.set.Start
 	if a.Initial == sdk.StartLatest {
-		a.Initial, from = sdk.StartEarliest, "earliest"
+		a.Initial = sdk.StartEarliest
 	}
-	r.warn("adopt_offsets is set, but the group has no offset for a partition, so records that came from the other cluster may be stored again; "+
+	r.warn("adopt_offsets is set, but the group has no offset for this partition and perhaps others, so records that came from the other cluster may be stored again; "+
 		"MirrorMaker copies offsets only with sync.group.offsets.enabled", a.Stream.Topic,
-		"group", r.set.Group, "topic", a.Stream.Topic, "partition", a.Stream.Partition, "start", from)
+		"group", r.set.Group, "topic", a.Stream.Topic, "partition", a.Stream.Partition)
 }
 
 // logForeign says, once for a topic, what becomes of another topic's offsets.

@@ -80,7 +80,7 @@ func (r *reader) assignment(p partition, id sdk.Stream, held committedOffsets, p
 	if int(p.num) < parts {
 		a.Initial, a.TimestampMS, _ = r.set.initial()
 	}
-	if a.Committed == sdk.NoPosition && int(p.num) < parts && len(r.set.AdoptOffsets) > 0 {
+	if a.Committed == sdk.NoPosition && len(r.set.AdoptOffsets) > 0 && !r.set.storeManaged() {
 		r.startUnadopted(&a)
 	}
 	if a.Initial != sdk.StartEarliest {

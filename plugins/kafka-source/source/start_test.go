@@ -106,3 +106,17 @@ func TestAMoveWithoutOffsetsSkipsNothing(t *testing.T) {
 		})
 	}
 }
+
+func TestAMoveWarnsOfAMatchingTopicWithoutOffsets(t *testing.T) {
+	b := filled(t)
+	b.create(1, "u", nil)
+	b.fill("u", 0, 0, 10)
+	b.commitAs("g", "t", 7, metadata{Incarnation: incarnation([16]byte{1})}.String())
+	set := b.settings("g")
+	set.TopicPattern, set.AdoptOffsets = "[tu]", []string{"any"}
+	h, said := newHost(t), new(linesOf)
+	h.extraLog = said
+	if h.open(set).untilRows(13); !said.has("sync.group.offsets.enabled") {
+		t.Error("no warning")
+	}
+}
