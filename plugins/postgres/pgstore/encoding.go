@@ -19,7 +19,7 @@ func nameUnencodable(err error, streams []sdk.Stream) error {
 	}
 	for _, s := range streams {
 		if strings.ContainsFunc(s.Cluster+s.Topic+s.Incarnation, isQuoted) {
-			return fmt.Errorf("the database's encoding cannot hold the name of %s; rename that, or use a database in UTF8: %w", s, err)
+			return fmt.Errorf("the database's encoding cannot hold the name of %s; use a database in UTF8, or rename that if no sink has its records yet: %w", s, err)
 		}
 	}
 	return err

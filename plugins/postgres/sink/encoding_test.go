@@ -28,17 +28,24 @@ func TestTypedCharactersThatTheDatabaseLacks(t *testing.T) {
 }
 
 func TestEscapableColumnsTakeAnyCharacter(t *testing.T) {
-	for encoding, want := range map[string]string{"LATIN1": `5\u20ac|\U0001f600`, "UTF8": "5€|😀", "SQL_ASCII": "5€|😀"} {
+	for encoding, want := range map[string]string{"LATIN1": `5\u20ac|\U0001f600\u2028<\u20ac`, "UTF8": "5€|😀\u2028<\\u20ac", "SQL_ASCII": "5€|😀\u2028<\\u20ac"} {
 		t.Run(encoding, func(t *testing.T) {
 			r := encodedRig(t, encoding)
 			r.contracts = []sdk.Contract{{Name: "orders", Columns: []sdk.Column{
 				{Name: "detail", Type: sdk.Type{Kind: sdk.TypeString}, Escapable: true},
 				{Name: "headers", Type: sdk.Type{Kind: sdk.TypeJSON}, Escapable: true},
 			}}}
-			r.start().write(0, put("5€", `["😀"]`))
+			r.start().write(0, put("5€", `["😀\u2028\u003c\\u20ac"]`))
 			r.want("select detail, headers->>0 from orders", want)
 		})
 	}
+}
+
+func TestSQLASCIITakesTheEscapesOfJSON(t *testing.T) {
+	r := encodedRig(t, "SQL_ASCII")
+	r.contracts = []sdk.Contract{{Name: "orders", Columns: []sdk.Column{{Name: "j", Type: sdk.Type{Kind: sdk.TypeJSON}}}}}
+	r.start().write(0, put(`["\u00E9\ud83d\ude00\u0022\u0141\\u00e9"]`))
+	r.want("select j->>0 from orders", `é😀"Ł\u00e9`)
 }
 
 func TestADocThatTheDatabaseCannotHoldIsExplained(t *testing.T) {

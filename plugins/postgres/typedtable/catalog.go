@@ -24,10 +24,10 @@ type relation struct {
 	mayDrop bool
 	// reacts says that the table or a partition may have rules or triggers, those of foreign keys included.
 	reacts bool
-	// lacksCharacters says that the database's encoding is not all of Unicode.
-	lacksCharacters bool
-	signature       string
-	columns         []column
+	// encoding is the database's.
+	encoding  string
+	signature string
+	columns   []column
 }
 
 type column struct {
@@ -96,8 +96,7 @@ const relationSQL = `select c.oid, c.relkind in ('r', 'p'), c.relkind = 'p', row
 // describe returns nil if there is no such table. The signature is read first, so a
 // change that comes in between makes it stale.
 func describe(ctx context.Context, conn *pgx.Conn, name string) (*relation, error) {
-	encoding := conn.PgConn().ParameterStatus("server_encoding")
-	r, b := &relation{lacksCharacters: encoding != "UTF8" && encoding != "SQL_ASCII"}, &pgx.Batch{}
+	r, b := &relation{encoding: conn.PgConn().ParameterStatus("server_encoding")}, &pgx.Batch{}
 	b.Queue(relationSQL, name).Query(r.read)
 	b.Queue(columnsSQL, name).Query(r.readColumns)
 	if err := conn.SendBatch(ctx, b).Close(); err != nil || r.oid == 0 {

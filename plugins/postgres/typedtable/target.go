@@ -82,9 +82,7 @@ func (t *target) bindColumn(i int, col sdk.Column) (problems []string) {
 	if f.encode == nil || decides && !keepsOrder(col.Type, have.typ) {
 		return []string{t.wrongType(have, col.Type.String(), copyvalue.Declare(col.Type))}
 	}
-	if col.Escapable && t.rel.lacksCharacters {
-		f.encode = copyvalue.InASCII(f.encode, col.Type, have.typ)
-	}
+	f.encode = copyvalue.ForEncoding(f.encode, t.rel.encoding, col, have.typ)
 	if col.Nullable && have.notNull {
 		slog.Warn(t.advise(have, "is not null, so records without it will be refused", "drop not null"))
 	}
