@@ -68,6 +68,7 @@ func TestAShortFramedValueIsNoNumber(t *testing.T) {
 func TestCloudEventsKeepTheirAttributes(t *testing.T) {
 	s := sampleOf("", `a => {"n":1}`, "a => tombstone")
 	s.Records[0].Headers = []frame.Header{{Name: "ce_id", Value: []byte("1")}, {Name: "ce_time", Value: []byte("2024-01-01T00:00:00Z")}, {Name: "trace"}}
+	s.Records = append(s.Records, s.Records[0]) // sent twice, so that ce_id is no candidate
 	r, err := Contract("c", s)
 	if err != nil {
 		t.Fatal(err)
