@@ -104,6 +104,12 @@ func TestATombstoneIsARowOnlyOfItsOwnContract(t *testing.T) {
 	expect(t, setOf(a, c), Upsert, "1 => tombstone -> !the key cannot be read")
 }
 
+func TestATombstoneStopsAtItsContractEvenWithoutAKey(t *testing.T) {
+	keyless, c := plain("id int64"), keyed("id int64")
+	keyless.Name, keyless.When, c.Tombstones = "keyless", `headers.type == "a"`, spec.RefuseTombstones
+	expect(t, setOf(keyless, c), Upsert, "type=a @ 1 => tombstone -> filtered")
+}
+
 func TestARefusedTombstoneChangesNoTable(t *testing.T) {
 	a, refuses, needsValue := keyed("id int64"), keyed("id int64"), keyed("id int64")
 	a.Name, a.When, refuses.When = "a", "value.n == 1", "value.n == 2"

@@ -37,23 +37,22 @@ func partsOf(s *sample.Sample, part func(sample.Record) []byte) (parts [][]byte)
 }
 
 func (r *Result) chooseKeyFormat(s *sample.Sample) {
-	keys := &r.Contract.Keys
 	r.chooseWindow(s)
-	if keys.Format = numberFormat(partsOf(s, r.innerKey)); keys.Format == "" || !slices.ContainsFunc(s.Records, r.keyIsInteger) {
-		keys.Format = ""
-	} else {
-		r.guess("", fmt.Sprintf("The keys are %d bytes that are no text, and are taken for integers.", serde.Width(keys.Format)))
+	f := numberFormat(partsOf(s, r.innerKey))
+	isInteger := func(record sample.Record) bool {
+		key := r.innerKey(record)
+		return isSmall(key) || serde.IsBinary(key) && isSpelledIn(record.Value, f, key)
+	}
+	if f != "" && slices.ContainsFunc(s.Records, isInteger) {
+		r.Contract.Keys.Format = f
+		r.guess("", fmt.Sprintf("The keys are %d bytes that are no text, and are taken for integers.", serde.Width(f)))
 	}
 }
 
-// keyIsInteger tells it from a float, a key with a schema, and text.
-func (r *Result) keyIsInteger(record sample.Record) bool {
-	key := r.innerKey(record)
-	if isSmall(key) || !serde.IsBinary(key) {
-		return isSmall(key)
-	}
-	digits := r.decodeKey(record).Text()
-	return digits != "0" && bytes.Contains(record.Value, []byte(digits))
+// isSpelledIn tells a large integer from a float or a key with a schema, whose digits no value has.
+func isSpelledIn(text []byte, f spec.Format, key []byte) bool {
+	var t value.Tree
+	return serde.Decode(&t, f, key) == nil && t.Root().Text() != "0" && bytes.Contains(text, []byte(t.Root().Text()))
 }
 
 // NoteWindow takes back the key of a contract from a schema if the sample's keys have more than that shows.
