@@ -36,6 +36,7 @@ var contractAttributes = []attribute[*Contract]{
 	{"tombstones", cty.String, "", func(c *Contract, v cty.Value) error {
 		return oneOf(&c.Tombstones, v, spec.FilterTombstones, spec.RefuseTombstones, spec.RowTombstones)
 	}},
+	{"nested_json", cty.DynamicPseudoType, "", func(c *Contract, v cty.Value) error { return setNames(&c.NestedJSON, v) }},
 	textAttribute("doc", func(c *Contract) *string { return &c.Doc }),
 	{"primary_key", cty.DynamicPseudoType, "", func(c *Contract, v cty.Value) error { return setNames(&c.PrimaryKey, v) }},
 	textAttribute("event_time", func(c *Contract) *string { return &c.EventTime }),

@@ -58,6 +58,7 @@ func contractLines(c spec.Contract) (l lines) {
 	l.text("envelope", c.Envelope)
 	l.text("decimals", c.Decimals)
 	l.schema(c.Schema)
+	l.addIf(len(c.NestedJSON) > 0, "nested_json", quoteAll(c.NestedJSON))
 	l.addIf(len(c.PrimaryKey) > 0, "primary_key", quoteAll(c.PrimaryKey))
 	l.text("tombstones", c.Tombstones)
 	l.addIf(c.DropOther, "keep_other", "false")

@@ -62,7 +62,7 @@ func newBuilder(c *Contract, mode Mode, r *reader) *builder {
 	b.dialect.Decimals = c.spec.Decimals
 	b.evaluator, b.broken = expr.NewEvaluator(b.variable), brokenRules(c.spec.Rules)
 	if c.enveloped() {
-		b.placeholder, b.withholding = newPlaceholder(c.spec.Placeholder), expr.NewEvaluator(b.withheldVariable)
+		b.placeholder, b.withholding = r.placeholder, expr.NewEvaluator(b.withheldVariable)
 	}
 	if b.upsert {
 		b.leftovers.kept = b.placeholder
@@ -82,7 +82,7 @@ func newBuilder(c *Contract, mode Mode, r *reader) *builder {
 
 func (b *builder) addCell(f *field) {
 	reading := f.reading
-	if b.enveloped() && f.origin <= fromEnvelope {
+	if b.enveloped() && f.origin <= fromEnvelope && !b.isNested(f.source) {
 		reading.Dialect, reading.Instants = &b.dialect, !f.inTable() || b.addedByFlattening(f.path...)
 	}
 	c := cell{field: f, buffer: column.New(f.Type, reading)}

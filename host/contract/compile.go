@@ -36,6 +36,7 @@ func (c *compiler) compile() {
 	c.checkFormat()
 	c.when = c.expression("when", c.spec.When, recordVariables, boolType)
 	c.checkRecordKeys()
+	c.compileNestings()
 	if len(c.spec.Columns) == 0 {
 		inSchema := c.spec.Schema != spec.Schema{} || c.spec.Format == spec.Avro || c.spec.Format == spec.Protobuf
 		c.require(inSchema, "", "No columns", "Add column blocks; `twg contract infer` writes them from sample records.")

@@ -25,6 +25,8 @@ type Contract struct {
 	newDecoder func(value.Header) value.Decoder
 	table      sdk.Contract
 	fields     []*field
+	// nestings are ordered from the outside in.
+	nestings []nesting
 	// key and checked number the fields of the primary key and those with checks.
 	key, checked []int
 	// keyLeaves are the fields that the key consists or is computed of.
@@ -62,6 +64,11 @@ func (c *Contract) debezium() bool { return c.spec.Envelope == spec.Debezium }
 func (c *Contract) enveloped() bool { return c.spec.Envelope != "" }
 
 func (c *Contract) plainJSON() bool { return c.spec.Format == spec.JSON && c.newDecoder == nil }
+
+func (c *Contract) readsLike(other *Contract) bool {
+	a, b := &c.spec, &other.spec
+	return c.plainJSON() && other.plainJSON() && a.Envelope == b.Envelope && a.Placeholder == b.Placeholder && a.Keys == b.Keys && slices.Equal(a.NestedJSON, b.NestedJSON)
+}
 
 // version leaves out comments, credentials and where a schema is kept.
 func version(s spec.Contract, o Options) string {

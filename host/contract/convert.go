@@ -54,7 +54,7 @@ func (s *Set) NewConverter(mode Mode) *Converter {
 // readerFor lets contracts that read alike decode a record once.
 func (cv *Converter) readerFor(c *Contract) *reader {
 	for _, b := range cv.builders {
-		if b.plainJSON() && c.plainJSON() && b.spec.Envelope == c.spec.Envelope && b.spec.Keys == c.spec.Keys {
+		if b.readsLike(c) {
 			return b.reader
 		}
 	}

@@ -18,7 +18,9 @@ func (b *builder) deleteByRecordKey() *verdict {
 			return undecoded(err)
 		}
 		b.setDialect(&b.reader.keyPart)
-		if key.Kind() >= value.List {
+		if b.spec.MongoDB() {
+			spreadDocumentID(key.Field("id"), inputs)
+		} else if key.Kind() >= value.List {
 			b.spreadKey(key, inputs)
 		} else if len(inputs) == 1 && (len(b.key) == 1 || !b.keyHas(fromKey)) { // or else the key is that other column
 			if key.Untyped() {
@@ -52,6 +54,15 @@ func (b *builder) spreadKey(key value.Value, inputs []*cell) {
 	for _, c := range inputs {
 		if c.slot.value = key.At(c.path); c.slot.value == nil {
 			c.slot.value = key.Field(c.Name)
+		}
+	}
+}
+
+// spreadDocumentID ignores names, since a document may have an id beside its _id.
+func spreadDocumentID(id value.Value, inputs []*cell) {
+	for _, c := range inputs {
+		if c.path != nil && c.path[0] == "_id" {
+			c.slot.value = id.At(c.path[1:])
 		}
 	}
 }

@@ -62,6 +62,7 @@ func (c *compiler) compileField(f *field) {
 	c.require(f.takes(f.Type), "from", "Invalid source", "A column of type %s cannot hold the record's %s.", f.Type, f.From)
 	c.requireDebezium("from", f.origin == fromEnvelope)
 	c.checkOrigin(f)
+	c.checkNested(f)
 	c.compileReading(f)
 	f.program = c.expression("expr", f.Expr, c.table.Columns, f.Type)
 	c.compileChecks(f)

@@ -1,6 +1,7 @@
 package contract
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -25,7 +26,7 @@ func (r *reader) key() (value.Value, error) {
 		raw, _, err := r.cutKey()
 		if k.err = err; raw != nil {
 			k.end(r.decodeKey(&k.tree, raw), r.envelope)
-			k.err = keyError(k.err)
+			k.err = keyError(cmp.Or(k.err, r.expand(k, fromKey)))
 		}
 	}
 	return k.root, k.err

@@ -138,5 +138,5 @@ func TestKeysAndFormatsThatCannotWork(t *testing.T) {
 }
 
 func TestAnObjectInAStringIsExplained(t *testing.T) {
-	expect(t, setOf(plain("n int64")), Append, `"{\"n\":1}" -> !table.expand.json.payload`)
+	expect(t, setOf(plain("n int64")), Append, `"{\"n\":1}" -> !nested_json = ["value"]`)
 }

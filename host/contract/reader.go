@@ -13,26 +13,35 @@ import (
 type reader struct {
 	*record
 	decoded
-	keyPart    decoded
-	tombstone  bool
-	decoder    value.Decoder
-	envelope   string
-	keys       spec.Keys
-	conditions *expr.Evaluator
+	keyPart     decoded
+	tombstone   bool
+	decoder     value.Decoder
+	envelope    string
+	keys        spec.Keys
+	conditions  *expr.Evaluator
+	placeholder *placeholder
+	nestings    []nesting
+	// unexpanded refuses only a record that is to be written: when and deletes can do without nested JSON.
+	unexpanded error
 }
 
 // decoded is the value or the key of a record.
 type decoded struct {
 	of              uint64
 	tree, unwrapped value.Tree
-	root            value.Value
-	err             error
+	// owner is the one of the two that has root.
+	owner *value.Tree
+	root  value.Value
+	err   error
 	// described says that Kafka Connect's schema came with it.
 	described bool
 }
 
 func newReader(c *Contract, rec *record) *reader {
-	r := &reader{record: rec, decoder: c.decoder(rec), envelope: c.spec.Envelope, keys: c.spec.Keys}
+	r := &reader{record: rec, decoder: c.decoder(rec), envelope: c.spec.Envelope, keys: c.spec.Keys, nestings: c.nestings}
+	if c.enveloped() {
+		r.placeholder = newPlaceholder(c.spec.Placeholder)
+	}
 	r.conditions = expr.NewEvaluator(r.variable)
 	return r
 }
@@ -59,6 +68,9 @@ func (r *reader) read() {
 		r.end(r.decoder.Value(&r.tree, r.payload), r.envelope)
 	}
 	r.tombstone = r.payload == nil || r.envelope != "" && r.root.Kind() == value.Null
+	if r.nestings != nil {
+		r.unexpanded = r.expand(&r.decoded, fromValue)
+	}
 }
 
 // waiting is not nil if what was asked of the record needs a schema first.
@@ -72,7 +84,7 @@ func (r *reader) waiting() *verdict {
 }
 
 func (d *decoded) begin(serial uint64) {
-	d.of, d.root, d.err, d.described = serial, nil, nil, false
+	d.of, d.owner, d.root, d.err, d.described = serial, &d.tree, nil, nil, false
 	d.tree.Reset()
 }
 
@@ -93,35 +105,12 @@ func (d *decoded) unwrap() {
 	if payload != nil && (schema.Kind() == value.Object || schema.Kind() == value.Null) {
 		d.unwrapped.Reset()
 		d.unwrapped.Described(payload, schema)
-		d.root, d.err, d.described = d.unwrapped.Root(), d.unwrapped.Err(), schema.Kind() == value.Object
+		d.owner, d.root, d.err, d.described = &d.unwrapped, d.unwrapped.Root(), d.unwrapped.Err(), schema.Kind() == value.Object
 	}
 }
 
 // forget drops what points into the frame.
 func (r *reader) forget() { r.decoded, r.keyPart = decoded{}, decoded{} }
-
-type csvDecoder struct {
-	value.JSONDecoder
-	record *record
-	csv    value.CSV
-}
-
-func newCSVDecoder(c *Contract, rec *record) *csvDecoder {
-	d := &csvDecoder{record: rec}
-	if c.spec.Delimiter != "" {
-		d.csv.Delimiter = c.spec.Delimiter[0]
-	}
-	for _, f := range c.fields {
-		if f.origin == fromValue && f.path != nil {
-			d.csv.Expected = append(d.csv.Expected, f.path[0])
-		}
-	}
-	return d
-}
-
-func (d *csvDecoder) Value(t *value.Tree, b []byte) error {
-	return d.csv.Decode(t, d.record.header(value.CSVHeader), b)
-}
 
 // unloaded stands in for the decoder of a contract that was only checked.
 type unloaded struct{}

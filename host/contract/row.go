@@ -44,6 +44,9 @@ func (b *builder) settle(v *verdict) *verdict {
 
 // judge makes a row.
 func (b *builder) judge(row value.Value) *verdict {
+	if err := b.reader.unexpanded; err != nil {
+		return undecoded(err)
+	}
 	if !b.root.fits(row.Kind()) {
 		return refuse(sdk.RefusedByContract, "", b.noObject(row))
 	}
@@ -73,8 +76,11 @@ func (b *builder) noObject(row value.Value) error {
 	if row.Kind() == value.Null && b.upsert && !b.enveloped() {
 		return errors.New(`expected an object, got null; if that means a delete, as in Debezium's flattened events, set envelope = "connect"`)
 	}
+	if row.Kind() == value.Null && b.spec.MongoDB() {
+		return errors.New("the event has no document: an update needs capture.mode=change_streams_update_full, and an appended delete a pre-image")
+	}
 	if row.Kind() == value.String && strings.HasPrefix(row.Text(), "{") {
-		return errors.New("expected an object, got one inside a string: the producer encodes it twice, as Debezium's outbox router does without table.expand.json.payload=true")
+		return errors.New(`expected an object, got one inside a string: set nested_json = ["value"]`)
 	}
 	return fmt.Errorf("expected an object, got %s", row.Brief())
 }

@@ -53,8 +53,10 @@ type Buffer struct {
 	reading Reading
 	// scratch holds a value that was spelled in text.
 	scratch value.Tree
-	members []value.Value
-	fields  map[string]int
+	// extended, made on demand, holds one that was spelled as an object.
+	extended *value.Tree
+	members  []value.Value
+	fields   map[string]int
 }
 
 const varies = -1
@@ -103,6 +105,9 @@ func (b *Buffer) Append(v value.Value) error {
 	if v.Kind() <= value.Null {
 		b.AppendNull()
 		return nil
+	}
+	if v.Kind() == value.Object {
+		v = b.unwrapped(v)
 	}
 	if err := b.add(b, v); err != nil {
 		b.Truncate(b.n)

@@ -23,6 +23,17 @@ func (b *Buffer) spelled(v value.Value) value.Value {
 	return v
 }
 
+// unwrapped gives a column of scalars what an object of Extended JSON stands for.
+func (b *Buffer) unwrapped(v value.Value) value.Value {
+	if b.children != nil || b.typ.Kind == sdk.TypeJSON {
+		return v
+	}
+	if b.extended == nil {
+		b.extended = new(value.Tree)
+	}
+	return b.extended.Extended(v)
+}
+
 func (b *Buffer) addJSON(v value.Value) error {
 	b.data = b.spelled(v).AppendJSON(b.data)
 	b.endValue()

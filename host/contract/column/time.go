@@ -44,6 +44,9 @@ func (b *Buffer) moment(v value.Value) (moment, error) {
 	if m, ok := parseTimestamp(word(v)); ok {
 		return m, nil
 	}
+	if v.Kind() == value.List {
+		return b.listed(v, yearPart)
+	}
 	if b.typ.Kind == sdk.TypeDate && b.reading.debezium() && b.reading.Unit == "" {
 		days, err := b.integer(v)
 		return ofDays(days), err
@@ -158,6 +161,9 @@ func (b *Buffer) clock(v value.Value) (moment, error) {
 	}
 	if m, rest, ok := parseClock(word(v)); ok && (rest == "" || rest == "Z") {
 		return m, nil
+	}
+	if v.Kind() == value.List {
+		return b.listed(v, hourPart)
 	}
 	return b.counted(v)
 }

@@ -22,6 +22,9 @@ func (r *Result) unwrap(rows []row) (_ []row, schema value.Value) {
 	}
 	r.Contract.Envelope = spec.Debezium
 	r.guess("", `These are change events of Debezium; the columns are those of "after". Use mode = "upsert" to mirror the table.`)
+	if spellsObject(images[0].value) {
+		return images, nil
+	}
 	for _, row := range slices.Backward(rows) {
 		if schema = declaration(row.value.Field("schema"), "after"); schema != nil {
 			return images, schema
@@ -40,7 +43,7 @@ func imagesOf(rows []row, image string) (images []row, events int) {
 		}
 		op := event.Field("op").Text()
 		deleted = deleted || op == "d" || op == "t"
-		if events++; event.Field(image).Kind() == value.Object {
+		if events++; event.Field(image).Kind() == value.Object || spellsObject(event.Field(image)) {
 			images = append(images, row{payloadOf(r.key), event.Field(image), op == "u" || deleted, r.record})
 		}
 	}

@@ -139,7 +139,7 @@ func (f *field) flatten(out []*field) []*field {
 	seen := present(f.values)
 	names, uses := memberNames(seen)
 	namesAreData := len(names) > maxMembers || len(names) > 10 && 5*uses < len(names)*len(seen)
-	if len(names) == 0 || namesAreData || len(f.path) > maxDepth || !all(seen, is(value.Object)) || slices.ContainsFunc(names, unwritable) {
+	if len(names) == 0 || namesAreData || len(f.path) > maxDepth || !all(scalars(seen), is(value.Object)) || slices.ContainsFunc(names, unwritable) {
 		return append(out, f)
 	}
 	first := len(out)

@@ -67,6 +67,7 @@ func Contract(name string, s *sample.Sample) (*Result, error) {
 		return nil, err
 	}
 	rows, schema := r.unwrap(rows)
+	r.expandRows(rows)
 	rows = withoutStrays(rows)
 	fields := r.fields(rows)
 	key := r.keyFields(fields, rows)

@@ -20,11 +20,26 @@ func (r *Result) findKey(fields, key []*field, rows []row) {
 			eligible = append(eligible, fields[i])
 		}
 	}
-	if parts := newestKey(rows); r.Contract.Envelope == "" || parts == nil || r.Contract.Keys.Window != "" {
+	if r.Contract.MongoDB() {
+		r.chooseKey(documentKey(fields, eligible), nil)
+	} else if parts := newestKey(rows); r.Contract.Envelope == "" || parts == nil || r.Contract.Keys.Window != "" {
 		r.choosePlainKey(recordKey(eligible, key, rows), all(key, (*field).inValue), candidates(eligible, rows))
 	} else if key := r.sourceKey(fields, parts); key != nil {
 		r.chooseKey(key, candidates(eligible, rows))
 	}
+}
+
+// documentKey is all of _id, or nothing.
+func documentKey(fields, eligible []*field) (key []string) {
+	for _, f := range fields {
+		if f.path == nil || f.path[0] != "_id" {
+			continue
+		}
+		if key = append(key, f.name); !slices.Contains(eligible, f) {
+			return nil
+		}
+	}
+	return key
 }
 
 func newestKey(rows []row) (parts []string) {

@@ -81,6 +81,8 @@ func whyText(name string, values []value.Value) string {
 	switch i := slices.IndexFunc(values, likePadded); {
 	case i >= 0 && all(values, likeDigits):
 		return fmt.Sprintf("Text, because a number would lose the leading zero of %.40q.", values[i].Text())
+	case mostly(spellsObject):
+		return "Holds JSON. If the contract names it in nested_json, columns can point into it."
 	case areVersions(name, values):
 		return "Text, because as numbers the versions 1.10 and 1.1 would be the same."
 	case all(values, isNumber) && codeName.MatchString(name):

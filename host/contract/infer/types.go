@@ -30,7 +30,7 @@ func (c choice) column() spec.Column {
 // choose proposes types by the looks of the values and leaves the verdict to
 // the code that will convert them, so the two cannot disagree.
 func choose(name string, values []value.Value, declared ...choice) choice {
-	for _, c := range append(declared, propose(name, values)...) {
+	for _, c := range append(declared, propose(name, scalars(values))...) {
 		if all(values, func(v value.Value) bool { return contract.Accepts(c.column(), v) }) {
 			return c
 		}
@@ -48,10 +48,12 @@ func propose(name string, values []value.Value) []choice {
 		return proposeForNumbers(name, values)
 	case floatsWithNaN(values):
 		return []choice{withNaN}
+	case len(kinds) == 2 && slices.Contains(kinds, value.Timestamp) && slices.Contains(kinds, value.String): // Extended JSON counts dates before 1970
+		return timestamps(false, "", "")
 	case len(kinds) > 1:
 		return nil
 	case kinds[0] == value.List:
-		return proposeForLists(name, values)
+		return append(listedTimes(name, values), proposeForLists(name, values)...)
 	case kinds[0] == value.Timestamp:
 		return timestamps(values[0].Local(), "", "")
 	case obvious[kinds[0]] != "":
@@ -83,21 +85,6 @@ func timestamps(local bool, counts sdk.TimeUnit, remark string) []choice {
 		return choices[1:]
 	}
 	return choices
-}
-
-// proposeForLists types lists of plain values. Others stay json, which takes new fields too.
-func proposeForLists(name string, lists []value.Value) []choice {
-	var elements []value.Value
-	for _, l := range lists {
-		elements = slices.AppendSeq(elements, l.Members())
-	}
-	if elements = present(elements); len(elements) == 0 || slices.ContainsFunc(elements, is(value.List)) {
-		return nil
-	}
-	if e := choose(name, elements); e.Kind != sdk.TypeJSON {
-		return listsOf([]choice{e})
-	}
-	return nil
 }
 
 func whyJSON(values []value.Value) string {

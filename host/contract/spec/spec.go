@@ -2,7 +2,11 @@
 // host/config fills in and host/contract compiles.
 package spec
 
-import "github.com/twg-io/twg/sdk"
+import (
+	"slices"
+
+	"github.com/twg-io/twg/sdk"
+)
 
 // The windows that Kafka Streams appends to a key.
 const (
@@ -58,6 +62,14 @@ type Contract struct {
 	// A contract's version is a hash of its JSON, so fields that came later are left out while unset.
 	Keys       Keys   `json:",omitzero"`
 	Tombstones string `json:",omitzero"`
+	// NestedJSON are the places, spelled like a column's From, whose text is JSON.
+	NestedJSON []string `json:",omitzero"`
+}
+
+// MongoDB reports that c is for Debezium's MongoDB connector, the only one whose rows are text.
+// Its keys have the document's _id as id, also as text.
+func (c *Contract) MongoDB() bool {
+	return c.Envelope == Debezium && slices.Contains(c.NestedJSON, "value")
 }
 
 // Keys says how records' keys are encoded, where they do not show it. Both fields are optional.

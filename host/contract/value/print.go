@@ -4,6 +4,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -93,7 +94,7 @@ func AppendQuoted(dst []byte, s string) []byte {
 // Brief describes v in a message.
 func (v Value) Brief() string {
 	const limit = 48
-	if v.Kind() >= List || v.Kind() == Bytes {
+	if v.Kind() >= List && !v.isFewNumbers() || v.Kind() == Bytes {
 		return v.Kind().String()
 	}
 	b := v.AppendJSON(nil)
@@ -101,4 +102,9 @@ func (v Value) Brief() string {
 		return strings.ToValidUTF8(string(b[:limit]), "") + "..."
 	}
 	return string(b)
+}
+
+// isFewNumbers is true of a list that may be a date's parts.
+func (v Value) isFewNumbers() bool {
+	return v.Kind() == List && len(v) > 2 && len(v) <= 8 && !slices.ContainsFunc(v[1:], func(n node) bool { return n.kind != Number })
 }
