@@ -13,12 +13,13 @@ import (
 // contractPlan is a contract as far as it is known without a registry.
 type contractPlan struct {
 	sdk.Contract
-	Format   spec.Format `json:"format"`
-	Envelope string      `json:"envelope,omitempty"`
-	Registry string      `json:"registry,omitempty"`
-	When     string      `json:"when,omitempty"`
-	Filter   string      `json:"filter,omitempty"`
-	Rules    []string    `json:"rules,omitempty"`
+	Format     spec.Format `json:"format"`
+	Envelope   string      `json:"envelope,omitempty"`
+	Registry   string      `json:"registry,omitempty"`
+	When       string      `json:"when,omitempty"`
+	DeleteWhen string      `json:"delete_when,omitempty"`
+	Filter     string      `json:"filter,omitempty"`
+	Rules      []string    `json:"rules,omitempty"`
 }
 
 func planContracts(p *checkedPipeline, secrets *config.Secrets) (out []contractPlan) {
@@ -33,7 +34,7 @@ func planContracts(p *checkedPipeline, secrets *config.Secrets) (out []contractP
 }
 
 func planContract(c spec.Contract, table sdk.Contract, hide func(string) string) contractPlan {
-	out := contractPlan{Contract: table, Format: c.Format, Envelope: c.Envelope, When: hide(c.When), Filter: hide(c.Filter)}
+	out := contractPlan{Contract: table, Format: c.Format, Envelope: c.Envelope, When: hide(c.When), DeleteWhen: hide(c.DeleteWhen), Filter: hide(c.Filter)}
 	out.Doc, out.Topics = hide(table.Doc), nil
 	for _, topic := range table.Topics {
 		out.Topics = append(out.Topics, hide(topic))
@@ -51,7 +52,7 @@ func (c contractPlan) write(b *strings.Builder) {
 	heading(b, fmt.Sprintf("Contract %q", c.Name))
 	for _, line := range [][2]string{
 		{"format", string(c.Format)}, {"envelope", c.Envelope}, {"registry", c.Registry}, {"topics", strings.Join(c.Topics, ", ")},
-		{"when", c.When}, {"columns", c.columnsText()}, {"primary key", strings.Join(c.PrimaryKey, ", ")},
+		{"when", c.When}, {"delete when", c.DeleteWhen}, {"columns", c.columnsText()}, {"primary key", strings.Join(c.PrimaryKey, ", ")},
 		{"event time", c.EventTime}, {"rules", strings.Join(c.Rules, ", ")}, {"filter", c.Filter},
 	} {
 		if line[1] != "" {

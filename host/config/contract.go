@@ -41,6 +41,7 @@ var contractAttributes = []attribute[*Contract]{
 	{"primary_key", cty.DynamicPseudoType, "", func(c *Contract, v cty.Value) error { return setNames(&c.PrimaryKey, v) }},
 	textAttribute("event_time", func(c *Contract) *string { return &c.EventTime }),
 	textAttribute("when", func(c *Contract) *string { return &c.When }),
+	textAttribute("delete_when", func(c *Contract) *string { return &c.DeleteWhen }),
 	textAttribute("filter", func(c *Contract) *string { return &c.Filter }),
 	{"keep_other", cty.Bool, "true", func(c *Contract, v cty.Value) error {
 		c.DropOther = v.False()

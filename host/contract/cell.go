@@ -38,6 +38,9 @@ func (b *builder) fillCells(keyOnly bool) *verdict {
 	if first.origin == fromKey {
 		first.err = b.withKeyAdvice(first.err)
 	}
+	if first.err == errMissing && first.origin == fromValue {
+		first.err = b.root.whyMissing(first.path)
+	}
 	return first.verdict()
 }
 

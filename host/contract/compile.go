@@ -37,6 +37,7 @@ func (c *compiler) compile() {
 	c.when = c.expression("when", c.spec.When, recordVariables, boolType)
 	c.checkRecordKeys()
 	c.compileNestings()
+	c.compileDeleteWhen()
 	if len(c.spec.Columns) == 0 {
 		inSchema := c.spec.Schema != spec.Schema{} || c.spec.Format == spec.Avro || c.spec.Format == spec.Protobuf
 		c.require(inSchema, "", "No columns", "Add column blocks; `twg contract infer` writes them from sample records.")
@@ -110,7 +111,7 @@ func (c *compiler) compileRules() {
 	}
 }
 
-func (c *compiler) indexOf(name string) int {
+func (c *Contract) indexOf(name string) int {
 	return slices.IndexFunc(c.fields, func(f *field) bool { return f.Name == name })
 }
 

@@ -30,9 +30,9 @@ type Contract struct {
 	// key and checked number the fields of the primary key and those with checks.
 	key, checked []int
 	// keyLeaves are the fields that the key consists or is computed of.
-	keyLeaves    []int
-	when, filter *expr.Program
-	rules        []*expr.Program
+	keyLeaves                []int
+	when, deleteWhen, filter *expr.Program
+	rules                    []*expr.Program
 }
 
 // Options supply a format that has a schema. Without them such a contract is only checked.

@@ -17,6 +17,9 @@ func (b *builder) takeFlat(row value.Value) *verdict {
 	case deleted.Text() == "true", deleted.Kind() == value.Bool && deleted.Bool():
 		return b.remove(row)
 	case b.reader.header(oldKeyHeader) != nil, row.Field(spec.OpField).Text() == "c":
+		if v, decided := b.takeDelete(); decided {
+			return v
+		}
 		return b.settle(b.asNewKey(b.judge(row)))
 	}
 	return b.write(row)

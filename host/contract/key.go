@@ -80,6 +80,9 @@ func (b *builder) windowPart(c *cell) (value.Value, error) {
 // withKeyAdvice is for a column that does not take the record's key.
 func (b *builder) withKeyAdvice(err error) error {
 	key, _ := b.reader.key()
+	if key.Kind() == value.List && errors.Is(err, errMissing) {
+		return fmt.Errorf(`%w; the parts of a key that is a list are from = "key:/0" and so on`, err)
+	}
 	if (key.Untyped() || key.Kind() == value.Bytes) && b.spec.Keys.Format == "" && serde.IsBinary([]byte(key.Text())) {
 		return fmt.Errorf(`%w; a binary number needs key_format, and a windowed key the right key_window, "time" or "session"`, err)
 	}

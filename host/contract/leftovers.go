@@ -61,10 +61,13 @@ func (l *leftovers) addMembers(s *slot, v value.Value) bool {
 }
 
 func (l *leftovers) addMember(parent, s *slot, name string, v value.Value) {
-	if s == nil {
+	switch {
+	case s == nil:
 		l.noteNew(parent, name)
-	} else if s.whole || l.kept != nil && parent.pointer == "" && l.kept.is(v) {
+	case s.whole, l.kept != nil && parent.pointer == "" && l.kept.is(v):
 		return
+	case !s.used && v.Kind() > value.Null && v.Kind() < value.List: // columns point into what has no parts
+		l.noteNew(parent, name)
 	}
 	start := len(l.json)
 	l.json = append(value.AppendQuoted(append(l.json, ','), name), ':')

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/twg-io/twg/host/contract/spec"
+	"github.com/twg-io/twg/host/contract/value"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -80,4 +82,14 @@ func (c *compiler) checkNested(f *field) {
 		return s.origin == fromValue && n.origin == fromValue && slices.Equal(n.path, s.path)
 	})
 	c.require(!whole || f.Type.Kind != sdk.TypeString && f.Type.Kind != sdk.TypeBytes, "type", "No longer text", `This field is in nested_json. Write type = "json".`)
+}
+
+// whyMissing explains a path that ends early, in text that looks like JSON.
+func (s *slot) whyMissing(path []string) error {
+	for _, step := range path {
+		if s = s.byName[step]; s.value.Kind() == value.String && strings.HasPrefix(s.value.Text(), "{") {
+			return fmt.Errorf("the value is missing, because %s is text: set nested_json = [%[1]q]", s.pointer)
+		}
+	}
+	return errMissing
 }

@@ -38,6 +38,10 @@ func TestColumnsPointIntoNestedJSON(t *testing.T) {
 	expect(t, setOf(nested(plain("v json; from value"), "", "/0")), Append, inStrings(`[<{"a":1}>,<2>] -> [{"a":1},"2"]`))
 }
 
+func TestForgottenNestedJSONIsNamed(t *testing.T) {
+	expect(t, setOf(plain("n int64; from /m/n")), Append, inStrings(`{"m":<{"n":1}>} -> !nested_json = ["/m"]`))
+}
+
 func TestWhenSeesNestedJSONOrItsText(t *testing.T) {
 	events, lines := nested(plain("n int64; from /log/n"), "", "/log"), plain("log string")
 	events.When, lines.Name = "has(value.log.n) || has(value.event)", "lines"

@@ -26,6 +26,9 @@ func (b *builder) take() *verdict {
 }
 
 func (b *builder) write(row value.Value) *verdict {
+	if v, decided := b.takeDelete(); decided {
+		return v
+	}
 	return b.settle(b.judge(row))
 }
 

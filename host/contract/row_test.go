@@ -37,7 +37,7 @@ func TestOtherKeepsWhatHasNoColumn(t *testing.T) {
 		{"n":{"a":1},"p":[2],"l":[{"k":3}]} -> 1 2 [{"k":3}] null null
 		{"n":{"b":[1.0]},"p":[2,3],"\n":null} -> null 2 null null {"n":{"b":[1.0]},"p":{"1":3},"\n":null}
 		{"n":5,"l":[{},{"z":1}]} -> null null [{"k":null},{"k":null}] null {"n":5,"l":{"1":{"z":1}}}`)
-	want := Observation{"c", 3, []string{`/\n`, "/l/*/z", "/n/b", "/p/1"}, []string{"typo"}}
+	want := Observation{"c", 3, []string{`/\n`, "/l/*/z", "/n", "/n/b", "/p/1"}, []string{"typo"}}
 	if got := set.Observations()[0]; !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
@@ -137,6 +137,7 @@ func TestFilteredRowsAndTombstonesDelete(t *testing.T) {
 		2 => tombstone -> delete 2 null null
 		{"id":3} => tombstone -> delete 3 null null
 		{"order":{"id":4}} => tombstone -> delete 4 null null
+		[5] => tombstone -> !from = "key:/0"
 		x => tombstone -> !does not say which
 		tombstone -> !does not say which`)
 	expect(t, setOf(s), Append, `

@@ -13,7 +13,7 @@ func (r *Result) unwrapFlat(rows []row) (_ []row, schema value.Value) {
 	flattened := slices.ContainsFunc(payloads, row.isFlattened)
 	payloads = slices.DeleteFunc(payloads, row.isNull)
 	flattened = flattened || all(payloads, func(r row) bool { return r.value.Field(spec.DeletedField).Kind() == value.String })
-	if r.Contract.Format != spec.JSON || !slices.ContainsFunc(payloads, row.isObject) || !flattened && 2*count(rows, row.isDescribed) <= len(rows) {
+	if r.Contract.Format != spec.JSON || !slices.ContainsFunc(payloads, row.hasFields) || !flattened && 2*count(rows, row.isDescribed) <= len(rows) {
 		return rows, nil
 	}
 	r.Contract.Envelope = spec.Connect
@@ -39,8 +39,14 @@ func payloadsOf(rows []row) (payloads []row, newest value.Value) {
 }
 
 func (r row) isDescribed() bool {
-	return r.value.Wrapped() && r.value.Field("schema").Field("type").Text() == "struct"
+	return r.value.Wrapped() && (r.value.Field("schema").Field("type").Text() == "struct" || r.isDescribedText())
 }
+
+func (r row) isDescribedText() bool {
+	return r.value.Field("schema").Field("type").Text() == "string" && spellsObject(r.value.Field("payload"))
+}
+
+func (r row) hasFields() bool { return r.isObject() || spellsObject(r.value) }
 
 // isFlattened recognizes a placeholder, and a delete as Debezium's transform writes it by default.
 func (r row) isFlattened() bool {

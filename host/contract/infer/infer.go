@@ -81,6 +81,7 @@ func Contract(name string, s *sample.Sample) (*Result, error) {
 	r.findKey(fields, key, rows)
 	r.guardTombstones(fields, rows)
 	r.allowMissingKeys(fields)
+	r.noteChanges(fields, rows)
 	return r, r.try(&sample.Sample{Records: s.Records[:r.Records]})
 }
 

@@ -11,11 +11,7 @@ import (
 
 // spellsObject reports whether v is a JSON object in a string.
 func spellsObject(v value.Value) bool {
-	return v.Kind() == value.String && strings.HasPrefix(strings.TrimSpace(v.Text()), "{") && spellsJSON(v)
-}
-
-func spellsJSON(v value.Value) bool {
-	return v.Kind() == value.String && new(value.Tree).JSON([]byte(v.Text())) == nil
+	return v.Kind() == value.String && strings.HasPrefix(strings.TrimSpace(v.Text()), "{") && new(value.Tree).JSON([]byte(v.Text())) == nil
 }
 
 func expanded(v value.Value, path ...string) value.Value {
@@ -33,6 +29,7 @@ func expanded(v value.Value, path ...string) value.Value {
 func (r *Result) expandRows(rows []row) {
 	if 2*count(rows, func(r row) bool { return spellsObject(r.value) }) > len(rows) {
 		r.expandAt(rows, "value")
+		r.expandKeys(rows)
 	}
 	if r.Contract.Envelope != "" || r.Contract.Format != spec.JSON {
 		return
@@ -50,6 +47,16 @@ func (r *Result) expandAt(rows []row, place string, path ...string) {
 	}
 	r.Contract.NestedJSON = append(r.Contract.NestedJSON, place)
 	r.guess("", fmt.Sprintf("The text at %s is read as JSON. A record with other text there is refused.", place))
+}
+
+func (r *Result) expandKeys(rows []row) {
+	if keys := present(keysOf(rows).values); len(keys) == 0 || !all(keys, spellsObject) {
+		return
+	}
+	for i := range rows {
+		rows[i].key = expanded(rows[i].key)
+	}
+	r.Contract.NestedJSON = append(r.Contract.NestedJSON, "key")
 }
 
 // scalars replaces the objects that stand for one in MongoDB's Extended JSON.

@@ -38,7 +38,13 @@ func proposeForNumbers(name string, values []value.Value) (choices []choice) {
 	if keyName.MatchString(name) {
 		choices = append(choices, plain(sdk.TypeInt64, "Written with a point, but always whole."))
 	}
-	return append(choices, proposeForFractions(name, values)...)
+	for _, c := range proposeForFractions(name, values) {
+		if unit, example := epochUnit(values); unit == sdk.Seconds {
+			c.remark = strings.TrimSpace(fmt.Sprintf(`%s May be a time (%s); then write type = "timestamp(ns)" and unit = "s".`, c.remark, example))
+		}
+		choices = append(choices, c)
+	}
+	return choices
 }
 
 func integerRemark(name string, values []value.Value) string {

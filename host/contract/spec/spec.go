@@ -64,6 +64,8 @@ type Contract struct {
 	Tombstones string `json:",omitzero"`
 	// NestedJSON are the places, spelled like a column's From, whose text is JSON.
 	NestedJSON []string `json:",omitzero"`
+	// DeleteWhen is the CEL condition under which an upsert deletes the record's row.
+	DeleteWhen string `json:",omitzero"`
 }
 
 // MongoDB reports that c is for Debezium's MongoDB connector, the only one whose rows are text.

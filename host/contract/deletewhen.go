@@ -1,0 +1,79 @@
+package contract
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+
+	"github.com/twg-io/twg/host/contract/expr"
+	"github.com/twg-io/twg/host/contract/value"
+	"github.com/twg-io/twg/sdk"
+)
+
+const deleteWhen = "delete_when"
+
+func (c *compiler) compileDeleteWhen() {
+	c.deleteWhen = c.expression(deleteWhen, c.spec.DeleteWhen, recordVariables, boolType)
+	c.require(c.deleteWhen == nil || !c.debezium(), deleteWhen, "Two kinds of delete", "Debezium's events say what they delete. For rows that are only marked as deleted, use filter.")
+}
+
+// takeDelete reports whether delete_when has decided on the record.
+func (b *builder) takeDelete() (v *verdict, decided bool) {
+	if b.deleteWhen == nil || !b.upsert {
+		return nil, false
+	}
+	return b.testDelete()
+}
+
+// testDelete, unlike when, refuses a record that the condition fails on: a mistyped name would lose every delete.
+func (b *builder) testDelete() (v *verdict, decided bool) {
+	switch holds, err := b.reader.conditions.Test(b.deleteWhen); {
+	case b.reader.unexpanded != nil:
+		return undecoded(b.reader.unexpanded), true
+	case errors.Is(err, expr.ErrUnknown):
+		_, unread := b.reader.key()
+		return undecoded(cmp.Or(unread, err)), true
+	case err != nil:
+		return refuse(sdk.RefusedByContract, deleteWhen, err), true
+	case holds:
+		return b.deleteOwnKey(), true
+	}
+	return nil, false
+}
+
+// deleteOwnKey does not fall back on the record's key, which may only pick the partition.
+func (b *builder) deleteOwnKey() *verdict {
+	b.root.fill(b.reader.root)
+	b.fillCells(false)
+	timed, unreadable := b.deleteTime()
+	v := cmp.Or(b.reader.waiting(), b.keyless(), unreadable)
+	if v == nil {
+		b.commitDelete(timed)
+	} else {
+		b.takeBack()
+	}
+	return v
+}
+
+func (b *builder) keyless() *verdict {
+	if c := b.keyFault(); c != nil {
+		return refuse(sdk.RefusedByContract, c.Name, fmt.Errorf("the record deletes a row, but does not say which: %w. Take the primary key from where deletes have it too", c.err))
+	}
+	return nil
+}
+
+// deleteTime lets a delete lack its event time. A default does not stand in, since the row would outrank it.
+func (b *builder) deleteTime() (timed bool, unreadable *verdict) {
+	i := b.indexOf(b.spec.EventTime)
+	if i < 0 {
+		return false, nil
+	}
+	c := &b.cells[i]
+	if v, _ := b.lookUp(c); v.Kind() <= value.Null || v.Untyped() && c.buffer.Blank(v) {
+		return false, nil
+	}
+	if c.err != nil {
+		return false, c.verdict()
+	}
+	return true, nil
+}
