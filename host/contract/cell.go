@@ -14,15 +14,25 @@ var (
 	errNull    = errors.New("the value is null")
 )
 
-// fillCells appends one value to every column, and returns the first fault. With
-// keyOnly the slots hold just a key, so what they lack is unknown rather than null.
-func (b *builder) fillCells(keyOnly bool) *verdict {
+// filling says what the slots hold.
+type filling uint8
+
+const (
+	ofRow filling = iota
+	// ofKey: what they lack is unknown rather than null.
+	ofKey
+	// ofDelete: a default would name another row, or a time that the row outranks.
+	ofDelete
+)
+
+// fillCells appends one value to every column, and returns a row's first fault.
+func (b *builder) fillCells(of filling) *verdict {
 	b.unchanged = b.unchanged[:0]
 	var first *cell
 	for i := range b.cells {
 		c := &b.cells[i]
 		if s := c.slot; s == nil || s.value.Kind() <= value.Null || s.value.Untyped() || b.placeholder != nil || c.guard != 0 {
-			c.err = b.fillCell(c, keyOnly)
+			c.err = b.fillCell(c, of)
 		} else if err := c.buffer.Append(s.value); err != nil || c.err != nil {
 			c.err = err
 		} else {
@@ -32,7 +42,7 @@ func (b *builder) fillCells(keyOnly bool) *verdict {
 			first = c
 		}
 	}
-	if first == nil || keyOnly {
+	if first == nil || of != ofRow {
 		return nil
 	}
 	if first.origin == fromKey {
@@ -66,7 +76,7 @@ func (c *cell) verdict() *verdict {
 	return refuse(sdk.RefusedByContract, c.Name, c.err)
 }
 
-func (b *builder) fillCell(c *cell, keyOnly bool) error {
+func (b *builder) fillCell(c *cell, of filling) error {
 	v, err := b.lookUp(c)
 	if err == nil && c.guard != 0 && b.distrusts(c, v) {
 		return errAssumed
@@ -79,7 +89,7 @@ func (b *builder) fillCell(c *cell, keyOnly bool) error {
 		return err
 	case kind > value.Null:
 		return c.buffer.Append(v)
-	case keyOnly && c.origin == fromValue:
+	case of == ofKey && c.origin == fromValue, of == ofDelete && c.fallback != nil:
 		return errMissing
 	case c.fallback != nil && (kind == value.Missing || !c.Nullable):
 		c.buffer.AppendFrom(c.fallback, 0)

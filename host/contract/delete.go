@@ -69,7 +69,7 @@ func spreadDocumentID(id value.Value, inputs []*cell) {
 
 // deleteFilledKey deletes the key that the slots hold.
 func (b *builder) deleteFilledKey() *verdict {
-	b.fillCells(true)
+	b.fillCells(ofKey)
 	c := b.keyFault()
 	if c == nil {
 		b.commitDelete(false)

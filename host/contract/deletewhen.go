@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/twg-io/twg/host/contract/expr"
-	"github.com/twg-io/twg/host/contract/value"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -27,7 +27,7 @@ func (b *builder) takeDelete() (v *verdict, decided bool) {
 
 // testDelete, unlike when, refuses a record that the condition fails on: a mistyped name would lose every delete.
 func (b *builder) testDelete() (v *verdict, decided bool) {
-	switch holds, err := b.reader.conditions.Test(b.deleteWhen); {
+	switch holds, err := b.deletesRow(); {
 	case b.reader.unexpanded != nil:
 		return undecoded(b.reader.unexpanded), true
 	case errors.Is(err, expr.ErrUnknown):
@@ -41,14 +41,20 @@ func (b *builder) testDelete() (v *verdict, decided bool) {
 	return nil, false
 }
 
+func (b *builder) deletesRow() (bool, error) {
+	if b.hasPlaceholder() {
+		return b.match(b.deleteWhen)
+	}
+	return b.reader.conditions.Test(b.deleteWhen)
+}
+
 // deleteOwnKey does not fall back on the record's key, which may only pick the partition.
 func (b *builder) deleteOwnKey() *verdict {
 	b.root.fill(b.reader.root)
-	b.fillCells(false)
-	timed, unreadable := b.deleteTime()
-	v := cmp.Or(b.reader.waiting(), b.keyless(), unreadable)
+	b.fillCells(ofDelete)
+	v := cmp.Or(b.reader.waiting(), b.keyless(), b.unreadable(b.indexOf(b.spec.EventTime)))
 	if v == nil {
-		b.commitDelete(timed)
+		b.commitDelete(true)
 	} else {
 		b.takeBack()
 	}
@@ -62,18 +68,17 @@ func (b *builder) keyless() *verdict {
 	return nil
 }
 
-// deleteTime lets a delete lack its event time. A default does not stand in, since the row would outrank it.
-func (b *builder) deleteTime() (timed bool, unreadable *verdict) {
-	i := b.indexOf(b.spec.EventTime)
-	if i < 0 {
-		return false, nil
+// unreadable refuses a cell whose value, or one that it is computed of, is there and does not fit.
+func (b *builder) unreadable(i int) (v *verdict) {
+	if i < 0 || slices.Contains([]error{nil, errMissing, errNull}, b.cells[i].err) {
+		return nil
 	}
 	c := &b.cells[i]
-	if v, _ := b.lookUp(c); v.Kind() <= value.Null || v.Untyped() && c.buffer.Blank(v) {
-		return false, nil
+	if !errors.Is(c.err, expr.ErrUnknown) {
+		return c.verdict()
 	}
-	if c.err != nil {
-		return false, c.verdict()
+	for input := range c.program.Inputs() {
+		v = cmp.Or(v, b.unreadable(input))
 	}
-	return true, nil
+	return v
 }

@@ -44,3 +44,18 @@ func TestDeleteWhenInConnectsRows(t *testing.T) {
 		{"schema":null,"payload":{"id":1,"gone":true}} -> delete 1
 		{"id":2,"gone":true,"__op":"c"} -> delete 2`)
 }
+
+func TestADeleteTakesNoDefaults(t *testing.T) {
+	s := deleting("true", "id int64; default 1", "s int64; default 0", "ms int64; expr s * 1000")
+	s.EventTime = "ms"
+	expect(t, setOf(s), Upsert, `
+		{"s":1} -> !does not say which
+		{"id":2,"s":1} -> delete 2 null 1000
+		{"id":2} -> delete 2 null null
+		{"id":2,"s":"noon"} -> !contract(s)`)
+}
+
+func TestAPlaceholderDeletesNothing(t *testing.T) {
+	expect(t, setOf(nested(deleting("value.doc != 'kept'", "id int64"), spec.Connect)), Upsert,
+		`{"id":1,"doc":"__debezium_unavailable_value"} -> !REPLICA IDENTITY FULL`)
+}

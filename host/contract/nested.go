@@ -15,8 +15,8 @@ import (
 type nesting struct {
 	source
 	written string
-	// forgiving: an old row's broken text must not keep the new one out.
-	forgiving bool
+	// old is in Debezium's before, whose broken text must not keep a new row out.
+	old bool
 }
 
 func (c *compiler) compileNestings() {
@@ -68,12 +68,19 @@ func (r *reader) expand(d *decoded, of origin) (first error) {
 		if n.origin != of || d.err != nil || r.placeholder != nil && r.placeholder.is(d.root.At(n.path)) {
 			continue
 		}
-		if err := d.owner.Expand(n.path); err != nil && !n.forgiving {
+		err := r.expandAt(d.owner, n.path)
+		if d.root = d.owner.Root(); err != nil && (!n.old || d.root.Field("after").Kind() <= value.Null) {
 			first = cmp.Or(first, fmt.Errorf("the text at %s: %w", n.written, err))
 		}
-		d.root = d.owner.Root()
 	}
 	return first
+}
+
+func (r *reader) expandAt(t *value.Tree, path []string) error {
+	if r.mongoDB {
+		return t.ExpandLegacy(path)
+	}
+	return t.Expand(path)
 }
 
 func (c *compiler) checkNested(f *field) {

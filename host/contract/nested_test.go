@@ -88,3 +88,19 @@ func TestNestedJSONThatCannotWork(t *testing.T) {
 		}
 	}
 }
+
+func TestMongoDBsBareNaN(t *testing.T) {
+	expect(t, setOf(nested(plain("s string", "f float64", "j json"), spec.Debezium, "value")), Append,
+		inStrings(`{"op":"c","after":<{"s":"\"NaN","f":-Infinity,"j":[NaN]}>} -> "\"NaN" "-Infinity" [{"$numberDouble":"NaN"}]`))
+}
+
+func TestBrokenNestedJSONIsNotLost(t *testing.T) {
+	orders, rest := nested(plain("n int64; from /m/n"), "", "/m"), plain("v json; from value")
+	orders.When, rest.Name, rest.Filter = "value.v == 1 && value.m.type == 'o'", "rest", "false"
+	expect(t, setOf(orders, rest), Append, `
+		{"v":1,"m":"{"} -> !the text at /m
+		{"v":2,"m":"{"} -> filtered
+		{"v":1,"m":"{}"} -> filtered`)
+	log := nested(plain("op string; from envelope:/op", "n int64?; from /m/n"), spec.Debezium, "/m")
+	expect(t, setOf(log), Append, `{"op":"d","before":{"m":"{"}} -> !the text at /m`)
+}

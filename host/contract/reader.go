@@ -21,7 +21,8 @@ type reader struct {
 	conditions  *expr.Evaluator
 	placeholder *placeholder
 	nestings    []nesting
-	// unexpanded refuses only a record that is to be written: when and deletes can do without nested JSON.
+	mongoDB     bool
+	// unexpanded is kept apart from err, since when and an envelope's deletes can do without nested JSON.
 	unexpanded error
 }
 
@@ -38,7 +39,7 @@ type decoded struct {
 }
 
 func newReader(c *Contract, rec *record) *reader {
-	r := &reader{record: rec, decoder: c.decoder(rec), envelope: c.spec.Envelope, keys: c.spec.Keys, nestings: c.nestings}
+	r := &reader{record: rec, decoder: c.decoder(rec), envelope: c.spec.Envelope, keys: c.spec.Keys, nestings: c.nestings, mongoDB: c.spec.MongoDB()}
 	if c.enveloped() {
 		r.placeholder = newPlaceholder(c.spec.Placeholder)
 	}

@@ -29,6 +29,11 @@ func (cv *Converter) spare(earlier []int, b *builder) (int, *verdict) {
 // obstacle is what kept when from an answer. An unreadable value may well be of
 // another kind, so it counts only if the two contracts disagree on framing.
 func (b *builder) obstacle(last *builder) error {
+	if b.reader.unexpanded != nil && b.when != nil {
+		if _, failure := b.match(b.when); failure != nil {
+			return b.reader.unexpanded
+		}
+	}
 	err := b.reader.err
 	switch key := &b.reader.keyPart; {
 	case err == nil && key.of == b.reader.serial && isUnreadableKey(key.err):

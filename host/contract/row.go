@@ -60,7 +60,7 @@ func (b *builder) judge(row value.Value) *verdict {
 // not want need not fit the columns.
 func (b *builder) judgeFitting(row value.Value) *verdict {
 	b.hasMore = b.root.fill(row)
-	fault := b.fillCells(false)
+	fault := b.fillCells(ofRow)
 	if b.filter != nil && !fault.pending() {
 		if v := b.applyFilter(); v == filtered || fault == nil {
 			fault = v
@@ -80,7 +80,7 @@ func (b *builder) noObject(row value.Value) error {
 		return errors.New(`expected an object, got null; if that means a delete, as in Debezium's flattened events, set envelope = "connect"`)
 	}
 	if row.Kind() == value.Null && b.spec.MongoDB() {
-		return errors.New("the event has no document: an update needs capture.mode=change_streams_update_full, and an appended delete a pre-image")
+		return errors.New("the event has no document. That is harmless if it was deleted soon after this update; otherwise an update needs capture.mode=change_streams_update_full, and an appended delete a pre-image")
 	}
 	if row.Kind() == value.String && strings.HasPrefix(row.Text(), "{") {
 		return errors.New(`expected an object, got one inside a string: set nested_json = ["value"]`)

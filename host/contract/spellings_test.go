@@ -58,8 +58,11 @@ func TestExtendedJSON(t *testing.T) {
 			{"$date":null} -> !got an object`,
 		"uuid": `
 			{"$binary":{"base64":"AAAAAAAAAAAAAAAAAAAAAQ==","subType":"04"}} -> "00000000-0000-0000-0000-000000000001"
-			{"$binary":"AAAAAAAAAAAAAAAAAAAAAQ==","$type":"03"} -> !got an object`,
-		"bytes":       `{"$binary":"AQI=","$type":"00"} -> "AQI="`,
+			{"$binary":"AAAAAAAAAAAAAAAAAAAAAQ==","$type":"03"} -> !expected uuid`,
+		"bytes": `
+			{"$binary":"AQI=","$type":"00"} -> "AQI="
+			{"$binary":{"base64":"AQI=","subType":"03"}} -> "AQI="
+			{"$binary":"AQI=","$type":"06"} -> !got an object`,
 		"list(int64)": `[1,{"$numberLong":"2"}] -> [1,2]`,
 		"json":        `{"$oid":"65a1"} -> {"$oid":"65a1"}`,
 	})

@@ -9,7 +9,7 @@ import (
 )
 
 func (b *builder) testWhen() (claim, *verdict) {
-	switch holds, err := b.match(); {
+	switch holds, err := b.match(b.when); {
 	case holds:
 		return claims, nil
 	case errors.Is(err, expr.ErrUnknown):
@@ -20,11 +20,11 @@ func (b *builder) testWhen() (claim, *verdict) {
 	return declines, nil // also where it fails: other kinds of event have other fields
 }
 
-func (b *builder) match() (bool, error) {
+func (b *builder) match(p *expr.Program) (bool, error) {
 	if !b.hasPlaceholder() {
-		return b.reader.conditions.Match(b.when)
+		return b.reader.conditions.Match(p)
 	}
-	holds, err := b.withholding.MatchPartial(b.when)
+	holds, err := b.withholding.MatchPartial(p)
 	switch {
 	case err != nil && b.reader.waiting() != nil:
 		return false, expr.ErrUnknown

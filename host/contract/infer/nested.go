@@ -11,7 +11,7 @@ import (
 
 // spellsObject reports whether v is a JSON object in a string.
 func spellsObject(v value.Value) bool {
-	return v.Kind() == value.String && strings.HasPrefix(strings.TrimSpace(v.Text()), "{") && new(value.Tree).JSON([]byte(v.Text())) == nil
+	return v.Kind() == value.String && strings.HasPrefix(strings.TrimSpace(v.Text()), "{") && new(value.Tree).Extended(expanded(v)).Kind() == value.Object
 }
 
 func expanded(v value.Value, path ...string) value.Value {
@@ -68,4 +68,15 @@ func scalars(values []value.Value) []value.Value {
 		}
 	}
 	return out
+}
+
+// extendedDecimals keeps exact what MongoDB keeps so, whatever the sample's digits.
+func extendedDecimals(values []value.Value) []choice {
+	const leastScale = 2
+	if !slices.ContainsFunc(values, func(v value.Value) bool { return v.Field("$numberDecimal") != nil }) {
+		return nil
+	}
+	whole, scale := digits(scalars(values))
+	scale = max(scale, leastScale)
+	return []choice{decimal(whole+scale, scale, fmt.Sprintf("A decimal in MongoDB. More than %d decimals are refused.", scale))}
 }

@@ -16,6 +16,7 @@ func TestValuesInDisguise(t *testing.T) {
 		{`{"n":1,"t":{"$date":"2024-01-01T00:00:00Z"}} | {"n":{"$numberLong":"2"},"t":{"$date":{"$numberLong":"-1"}}}`, "n int64; t timestamp", "", ""},
 		{`{"d":[2024,3,1],"rgb":[200,3,1],"version":[2024,3,1],"years":[2023,2024,2025]}`, "d date; rgb list(int64); version list(int64); years list(int64)", "", ""},
 		{`{"a":[2024,3,1,9,30,0,5000],"b":[2024,3,1,9,30,0,5]}`, "a timestamp(us,local) ns; b timestamp(us,local) ms", "", ""},
+		{`{"rate":{"$numberDecimal":"0.5"},"ref":"{\"$oid\":\"65a1\"}"}`, "rate decimal(18,2); ref string", "", ""},
 		{`{"placed":1709633944.123456789}`, "placed decimal(38,9)", "", "May be a time"},
 		{`{"m":{"op":"I"}} | {"m":{"op":"D"}}`, "m_op string /m/op", "", `delete_when = "value['m']['op'] == 'D'"`},
 		{`[1] => {"n":1}`, "n int64; key list(int64) key null", "", "key:/0"},

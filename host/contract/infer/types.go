@@ -30,7 +30,7 @@ func (c choice) column() spec.Column {
 // choose proposes types by the looks of the values and leaves the verdict to
 // the code that will convert them, so the two cannot disagree.
 func choose(name string, values []value.Value, declared ...choice) choice {
-	for _, c := range append(declared, propose(name, scalars(values))...) {
+	for _, c := range slices.Concat(declared, extendedDecimals(values), propose(name, scalars(values))) {
 		if all(values, func(v value.Value) bool { return contract.Accepts(c.column(), v) }) {
 			return c
 		}

@@ -1,6 +1,7 @@
 package value
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"unsafe"
@@ -13,7 +14,28 @@ func (t *Tree) Expand(path []string) error {
 	if v.Kind() != String && v.Kind() != Bytes || strings.TrimSpace(v.Text()) == "" {
 		return nil
 	}
-	at, end, text := cap(t.nodes)-cap(v), len(t.nodes), v.Text()
+	return t.replace(v, v.Text())
+}
+
+var stringOrNaN = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|NaN|-?Infinity`)
+
+// ExpandLegacy also takes the bare NaN and infinities that MongoDB's Java driver writes, and spells them as Extended JSON.
+func (t *Tree) ExpandLegacy(path []string) error {
+	if t.Expand(path) == nil {
+		return nil
+	}
+	v := t.Root().At(path)
+	return t.replace(v, stringOrNaN.ReplaceAllStringFunc(v.Text(), func(s string) string {
+		if s[0] == '"' {
+			return s
+		}
+		return `{"$numberDouble":"` + s + `"}`
+	}))
+}
+
+// replace puts JSON in the place of one of t's scalars.
+func (t *Tree) replace(v Value, text string) error {
+	at, end := cap(t.nodes)-cap(v), len(t.nodes)
 	if err := t.JSON(unsafe.Slice(unsafe.StringData(text), len(text))); err != nil {
 		return err
 	}

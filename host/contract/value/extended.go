@@ -56,12 +56,14 @@ func (t *Tree) extendedDate(v Value) bool {
 	return t.Root().Kind() == Timestamp || t.Root().Kind() == String
 }
 
-// extendedBinary leaves out other subtypes: the order of a legacy UUID's bytes depends on its driver.
+// extendedBinary leaves a legacy UUID in base64, which no uuid column takes: the order of its bytes depends on the driver.
 func (t *Tree) extendedBinary(data, subtype Value) bool {
 	switch b, ok := data.binary(); {
 	case !ok:
 	case subtype.Text() == "00":
 		t.Bytes(b)
+	case subtype.Text() == "03":
+		t.Copy(data)
 	case subtype.Text() == "04":
 		t.UUID(b)
 	}
