@@ -121,7 +121,7 @@ func withStore(a sdk.Assignment, name sdk.Stream, c committed, cov *coverage.Set
 			c.at, name)}
 	case c.at > hole:
 		return Decision{Position: hole, Alarm: fmt.Sprintf(
-			"the committed position %d of %s is ahead of what the sink holds (%d): the sink was restored, replaced or emptied, or a pipeline with another sink has used the group; reading again from %d",
+			"the committed position %d of %s is ahead of what the sink holds (%d): the sink has failed over or was restored, replaced or emptied, or with Kafka a pipeline with another sink has used the group; reading again from %d",
 			c.at, name, hole, hole)}
 	case c.at >= 0 && c.at < hole && !c.ours:
 		return Decision{Position: hole, Warning: fmt.Sprintf(
