@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -19,9 +18,10 @@ const lookEvery = time.Second
 
 // Watch tells the host what keeps conn waiting, until the returned function is
 // called. Work that is quick costs only a timer; for work that is not, a second
-// connection asks the server. If that does not have conn's backend, conn is closed.
+// connection asks the server. If that does not have conn's backend, or the
+// two wait for each other for longer than a statement may take, conn is closed.
 func (d *Dialer) Watch(ctx context.Context, conn *pgx.Conn) (stop func()) {
-	p, socket := conn.PgConn().CustomData()[backendKey].(*process), conn.PgConn().Conn()
+	p, socket := conn.PgConn().CustomData()[backendKey].(*process), socketOf(conn.PgConn())
 	ctx, cancel := context.WithCancel(ctx)
 	done := make(chan struct{})
 	timer := time.AfterFunc(lookEvery, func() {
@@ -39,7 +39,8 @@ func (d *Dialer) Watch(ctx context.Context, conn *pgx.Conn) (stop func()) {
 type watcher struct {
 	dial *Dialer
 	*process
-	watched net.Conn
+	watched *countedConn
+	silence silence
 	missed  int       // looks in a row that did not find the process
 	conn    *pgx.Conn // nil until it is needed, and after an error
 }
@@ -64,9 +65,13 @@ func (w *watcher) run(ctx context.Context) {
 // reason is empty if nothing is in the backend's way.
 func (w *watcher) reason(ctx context.Context) string {
 	reason, err := w.ask(ctx)
-	if errors.Is(err, errGone) {
+	if errors.Is(err, errAwaitsClient) {
+		w.missed = 0
+		return w.standoff()
+	}
+	if w.silence = (silence{}); errors.Is(err, errGone) {
 		w.miss()
-		return fmt.Sprintf("the connection to PostgreSQL process %d is silent, and %v", w.pid, err)
+		return w.silent(err)
 	}
 	w.missed = 0
 	if err != nil {
@@ -74,6 +79,26 @@ func (w *watcher) reason(ctx context.Context) string {
 		return fmt.Sprintf("a statement has not ended, and the server cannot be asked why: %v", w.dial.explain(err))
 	}
 	return reason
+}
+
+func (w *watcher) silent(why error) string {
+	return fmt.Sprintf("the connection to PostgreSQL process %d is silent, and %v", w.pid, why)
+}
+
+// suspectAfter leaves a slow link the time to empty the kernel's buffers.
+const suspectAfter = 10 * time.Second
+
+// standoff ends the wait for a proxy that hangs. No timeout of the server or of TCP does.
+func (w *watcher) standoff() (reason string) {
+	lasted, limit := w.silence.look(w.watched), w.dial.opt.StatementTimeout
+	if limit > 0 && lasted > limit {
+		slog.Warn("giving up a connection that was silent for statement_timeout", "address", w.watched.RemoteAddr().String(), "process", w.pid, "reason", errAwaitsClient)
+		w.watched.Close()
+	}
+	if lasted < suspectAfter {
+		return ""
+	}
+	return w.silent(errAwaitsClient)
 }
 
 // missedLooks leaves a backend's last words the time to arrive.

@@ -57,3 +57,20 @@ func TestARoleNeedNotKnowWhenTheServerStarted(t *testing.T) {
 	_, err = obstacle(t.Context(), conn, conn.PgConn().CustomData()[backendKey].(*process))
 	must(t, err)
 }
+
+func TestAConnectionThatTwgLeavesIdleIsNotGivenUp(t *testing.T) {
+	t.Parallel()
+	s, impatient := start(t, nil), options
+	impatient.StatementTimeout = lookEvery
+	d, err := New(s.DSN(""), impatient)
+	must(t, err)
+	conn, err := d.Connect(t.Context())
+	must(t, err)
+	defer Discard(conn)
+	defer d.Watch(t.Context(), conn)()
+	other, err := connect(t, s.DSN(""))
+	must(t, err)
+	_, err = other.Exec(t.Context(), "select pg_sleep($1)", 4*lookEvery.Seconds())
+	must(t, err)
+	must(t, conn.Ping(t.Context()))
+}

@@ -13,12 +13,22 @@ const foundSetBack = -2
 type setBackError struct{ error }
 
 func (st *Store) openRaw(ctx context.Context, conn *pgx.Conn) error {
+	if same, err := st.isRecorded(ctx, conn); same || err != nil {
+		return err
+	}
 	err := inTx(ctx, conn, func(tx pgx.Tx) error { return st.checkTarget(ctx, tx) })
 	if refusal, ok := errors.AsType[setBackError](err); ok {
 		_, err = conn.Exec(ctx, st.t.expand("update {targets} set file = $2 where target = $1"), st.target, foundSetBack)
 		return errors.Join(refusal.error, err)
 	}
 	return err
+}
+
+// isRecorded takes no lock, since that would be a write and wait for a synchronous standby.
+func (st *Store) isRecorded(ctx context.Context, conn *pgx.Conn) (same bool, err error) {
+	err = conn.QueryRow(ctx, st.t.expand("select exists (select from {targets} where target = $1 and table_oid = $2 and file = $3)"),
+		unprepared, st.target, st.table.OID, st.table.File).Scan(&same)
+	return same, err
 }
 
 // checkTarget makes sure that the coverage is about this very table. One that

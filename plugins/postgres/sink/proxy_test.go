@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"net/url"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -30,6 +31,8 @@ type proxy struct {
 	// freezeAfter stops the client's bytes, but not the connection, after this
 	// many of them in one connection; 0: never.
 	freezeAfter int
+	// hung are frozen, while later connections work.
+	hung []net.Conn
 	// errorCode replaces the server's errors by one of this SQLSTATE.
 	errorCode string
 	cuts      int
@@ -104,7 +107,7 @@ func (p *proxy) toServer(client, server net.Conn) {
 			return
 		}
 		p.mu.Lock()
-		frozen := p.freezeAfter > 0 && sent+n > p.freezeAfter
+		frozen := p.freezeAfter > 0 && sent+n > p.freezeAfter || slices.Contains(p.hung, client)
 		p.mu.Unlock()
 		if frozen {
 			<-p.thaw

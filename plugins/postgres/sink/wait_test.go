@@ -4,6 +4,7 @@ package sink
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net"
@@ -116,4 +117,17 @@ func TestAMissingStandbyIsNamed(t *testing.T) {
 	s := r.sink()
 	wg.Go(func() { _, _ = s.Prune(t.Context(), nil, true) }) // ends with the test
 	waits.await(t, "waits for a synchronous standby")
+}
+
+func TestAHungProxyIsNamedAndGivenUp(t *testing.T) {
+	t.Parallel()
+	r, p := newRig(t, shared), newProxy(t, shared.Addr())
+	r.dsn, r.set = p.dsn(r.dsn), `,"statement_timeout":"11s"`
+	ses := r.open(r.sink())
+	p.set(func() { p.hung = p.conns })
+	ses.send(batchOf(t, piece{stream: streamA, next: 1}))
+	waits.await(t, "is silent, and that process waits for twg")
+	if err := ses.failure(); !errors.Is(err, net.ErrClosed) {
+		t.Errorf("%v, want the connection closed", err)
+	}
 }

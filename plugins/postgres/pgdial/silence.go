@@ -1,0 +1,64 @@
+package pgdial
+
+import (
+	"context"
+	"crypto/tls"
+	"net"
+	"sync/atomic"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
+)
+
+// countedConn counts the reads and writes that have begun and ended.
+type countedConn struct {
+	net.Conn
+	begun, ended atomic.Uint64
+}
+
+func counting(dial pgconn.DialFunc) pgconn.DialFunc {
+	return func(ctx context.Context, network, address string) (net.Conn, error) {
+		conn, err := dial(ctx, network, address)
+		if err != nil {
+			return nil, err
+		}
+		return &countedConn{Conn: conn}, nil
+	}
+}
+
+func socketOf(conn *pgconn.PgConn) *countedConn {
+	if secure, ok := conn.Conn().(*tls.Conn); ok {
+		return secure.NetConn().(*countedConn)
+	}
+	return conn.Conn().(*countedConn)
+}
+
+func (c *countedConn) Read(p []byte) (int, error) {
+	c.begun.Add(1)
+	defer c.ended.Add(1)
+	return c.Conn.Read(p)
+}
+
+func (c *countedConn) Write(p []byte) (int, error) {
+	c.begun.Add(1)
+	defer c.ended.Add(1)
+	return c.Conn.Write(p)
+}
+
+// silence measures how long both ends of a connection have waited for each other.
+type silence struct {
+	since time.Time
+	ended uint64
+}
+
+// look is for when the server's end was just seen waiting.
+func (s *silence) look(c *countedConn) time.Duration {
+	switch ended := c.ended.Load(); {
+	case ended == c.begun.Load():
+		*s = silence{}
+		return 0
+	case ended != s.ended:
+		*s = silence{time.Now(), ended}
+	}
+	return time.Since(s.since)
+}

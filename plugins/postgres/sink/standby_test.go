@@ -1,0 +1,99 @@
+//go:build services
+
+package sink
+
+import (
+	"context"
+	"testing"
+
+	"github.com/twg-io/twg/sdk"
+)
+
+const inStandbyWait = " from pg_stat_activity where wait_event = 'SyncRep'"
+
+// loseStandby returns once commits wait.
+func (r *rig) loseStandby() {
+	r.exec("alter system set synchronous_standby_names = 'gone'", "select pg_reload_conf()")
+	probe, done := r.connect(), make(chan struct{})
+	go func() {
+		defer close(done)
+		for err := error(nil); err == nil; {
+			_, err = probe.Exec(r.t.Context(), "comment on table raw is 'probed'")
+		}
+	}()
+	r.interruptCommit("pg_terminate_backend")
+	<-done
+}
+
+func (r *rig) interruptCommit(function string) {
+	eventually(r.t, "a commit waits", func() bool { return r.number("select count("+function+"(pid))"+inStandbyWait) > 0 })
+}
+
+func TestACancelledWaitForTheStandbyIsNotDurable(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, ownServer(t))
+	r.exec("alter role twg set client_min_messages = error")
+	s := r.sink()
+	e := r.acquire(s, "one", streamA)[0]
+	ses := r.open(s)
+	ses.deliver(span(t, e, 0, 10))
+	r.loseStandby()
+
+	for range 2 { // the second session finds the rows, on this server only
+		seq := ses.send(span(t, e, 10, 20))
+		r.interruptCommit("pg_cancel_backend")
+		if !ses.until(func() bool { return ses.failed != nil || ses.outcomes[seq] != nil }) || ses.said(seq) != nil {
+			t.Fatalf("answered %q, want the session to fail", kinds(ses.said(seq)))
+		}
+		ses.abort()
+		ses = r.open(s)
+	}
+
+	r.exec("alter system reset synchronous_standby_names", "select pg_reload_conf()")
+	if ses.deliver(span(t, e, 10, 20)); r.rows() != 20 {
+		t.Errorf("%d rows, want 20", r.rows())
+	}
+}
+
+// A new owner trusts all that the store holds once it has its epoch.
+func TestNoEpochIsIssuedWithoutTheStandby(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, ownServer(t))
+	s := r.sink()
+	r.acquire(s, "one", streamA)
+	r.loseStandby()
+	result := make(chan error, 1)
+	go func() {
+		_, err := s.Acquire(t.Context(), "two", []sdk.Stream{streamA})
+		result <- err
+	}()
+	eventually(t, "Acquire ends", func() bool {
+		return r.number("select count(pg_cancel_backend(pid))"+inStandbyWait) == 0 && len(result) > 0
+	})
+	if <-result == nil {
+		t.Error("it was issued")
+	}
+}
+
+func TestTheStandbyIsNamedBehindALock(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, ownServer(t))
+	s := r.sink()
+	ses, e := r.open(s), r.acquire(s, "one", streamA)[0]
+	r.loseStandby()
+	r.connect().PgConn().Exec(t.Context(), "select from _twg.streams for update")
+	eventually(t, "the holder waits", func() bool { return r.number("select count(*)"+inStandbyWait) > 0 })
+	ses.send(span(t, e, 0, 10))
+	waits.await(t, "a row is locked by .*, whose commit waits for a synchronous standby")
+}
+
+func TestTheStoreCanBeReadWithoutTheStandby(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, ownServer(t))
+	r.acquire(r.sink(), "one", streamA)
+	r.loseStandby()
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	_, err := r.sink().Coverage(ctx, sdk.LaneRaw, []sdk.Stream{streamA})
+	r.fatal(err)
+}
