@@ -12,6 +12,7 @@ import (
 // process names a backend. Its pid alone may also be in use on the server that takes over.
 type process struct {
 	pid         uint32
+	version     int
 	serverStart int64 // zero if the role may not ask
 }
 

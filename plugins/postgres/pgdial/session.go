@@ -63,10 +63,9 @@ func (d *Dialer) settings() string {
 // check also completes p, to save a round trip.
 func (d *Dialer) check(ctx context.Context, conn *pgx.Conn, p *process) error {
 	var commit, fsync string
-	var version int
 	ask := func(serverStart string) error {
 		return conn.QueryRow(ctx, "select current_setting('synchronous_commit'), current_setting('fsync'), current_setting('server_version_num')::int, "+serverStart, pgx.QueryExecModeExec).
-			Scan(&commit, &fsync, &version, &p.serverStart)
+			Scan(&commit, &fsync, &p.version, &p.serverStart)
 	}
 	err := ask(serverStartSQL)
 	if _, refused := errors.AsType[*pgconn.PgError](err); refused {
@@ -75,8 +74,8 @@ func (d *Dialer) check(ctx context.Context, conn *pgx.Conn, p *process) error {
 	switch {
 	case err != nil:
 		return fmt.Errorf("ask the server for its settings: %w", err)
-	case version < minVersion:
-		return unfitf("the server is PostgreSQL %d; at least 13 is needed", version/10000)
+	case p.version < minVersion:
+		return unfitf("the server is PostgreSQL %d; at least 13 is needed", p.version/10000)
 	case fsync != "on" && !d.opt.DurableWithoutFsync:
 		return unfitf("the server runs with fsync = %s, so a power cut may lose what it has confirmed; turn it on, or set durable_without_fsync = true if the service makes commits durable in another way, as Neon does", fsync)
 	case commit != "on" && commit != "remote_apply":

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
@@ -47,18 +48,32 @@ func (c *countedConn) Write(p []byte) (int, error) {
 
 // silence measures how long both ends of a connection have waited for each other.
 type silence struct {
-	since time.Time
-	ended uint64
+	since    time.Time
+	ended    uint64
+	progress string
 }
 
-// look is for when the server's end was just seen waiting.
-func (s *silence) look(c *countedConn) time.Duration {
+// look is for when the server's end was just seen waiting. On a slow link it mostly is, while
+// buffers drain that we cannot see into, so its own progress counts too.
+func (s *silence) look(c *countedConn, progress string) time.Duration {
 	switch ended := c.ended.Load(); {
-	case ended == c.begun.Load():
+	case ended == c.begun.Load(), progress == "":
 		*s = silence{}
 		return 0
-	case ended != s.ended:
-		*s = silence{time.Now(), ended}
+	case ended != s.ended, progress != s.progress:
+		*s = silence{time.Now(), ended, progress}
 	}
 	return time.Since(s.since)
+}
+
+// progress changes with each statement and, from PostgreSQL 14, within a COPY. It is empty if the server does not tell.
+func (p *process) progress(ctx context.Context, conn *pgx.Conn) (mark string) {
+	copied := "null"
+	if p.version >= 140000 {
+		copied = "(select bytes_processed from pg_stat_progress_copy where pid = $1)"
+	}
+	if conn.QueryRow(ctx, "select concat(state_change, "+copied+") from pg_stat_activity where pid = $1", p.pid).Scan(&mark) != nil {
+		return ""
+	}
+	return mark
 }

@@ -67,7 +67,7 @@ func (w *watcher) reason(ctx context.Context) string {
 	reason, err := w.ask(ctx)
 	if errors.Is(err, errAwaitsClient) {
 		w.missed = 0
-		return w.standoff()
+		return w.standoff(ctx)
 	}
 	if w.silence = (silence{}); errors.Is(err, errGone) {
 		w.miss()
@@ -85,12 +85,14 @@ func (w *watcher) silent(why error) string {
 	return fmt.Sprintf("the connection to PostgreSQL process %d is silent, and %v", w.pid, why)
 }
 
-// suspectAfter leaves a slow link the time to empty the kernel's buffers.
+// suspectAfter is how long a silence goes unreported.
 const suspectAfter = 10 * time.Second
 
 // standoff ends the wait for a proxy that hangs. No timeout of the server or of TCP does.
-func (w *watcher) standoff() (reason string) {
-	lasted, limit := w.silence.look(w.watched), w.dial.opt.StatementTimeout
+func (w *watcher) standoff(ctx context.Context) (reason string) {
+	ctx, cancel := context.WithTimeout(ctx, w.dial.opt.ConnectTimeout)
+	defer cancel()
+	lasted, limit := w.silence.look(w.watched, w.progress(ctx, w.conn)), w.dial.opt.StatementTimeout
 	if limit > 0 && lasted > limit {
 		slog.Warn("giving up a connection that was silent for statement_timeout", "address", w.watched.RemoteAddr().String(), "process", w.pid, "reason", errAwaitsClient)
 		w.watched.Close()
