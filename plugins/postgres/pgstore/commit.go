@@ -53,8 +53,8 @@ func (st *Store) Commit(ctx context.Context, conn *pgx.Conn, changes []*Change) 
 	}
 	st.queueCheck(b, gated)
 	st.queueWitness(b, changes)
-	b.Queue(unkeyed) // deferred triggers are the user's
-	b.Queue("commit")
+	st.queueConfirm(b, changes)
+	queueCommit(b)
 	return st.send(ctx, conn, b)
 }
 
@@ -142,7 +142,6 @@ func (st *Store) queueCheck(b *pgx.Batch, changes []*Change) {
 				(select next_position from {coverage} where stream = w.stream and lane = 'raw' and reason = '' and from_position = w.f)) then '`+wordMoved+`'
 			when exists (select from locked where pruned) then '`+wordMoved+`'
 			when `+replacedSQL(9)+` then '`+wordReplaced+`'
-			when current_setting('synchronous_commit') not in ('on', 'remote_apply') then '`+wordUnsynced+`'
 			else '1' end)::integer`), e.ids, e.numbers, e.tokens, covered, from, next, useEpoch, floors, st.table.OID, st.table.File, st.table.SQL)
 }
 

@@ -18,7 +18,7 @@ func (r *rig) loseStandby() {
 	go func() {
 		defer close(done)
 		for err := error(nil); err == nil; {
-			_, err = probe.Exec(r.t.Context(), "comment on table raw is 'probed'")
+			_, err = probe.Exec(r.t.Context(), "comment on schema _twg is 'probed'")
 		}
 	}()
 	r.interruptCommit("pg_terminate_backend")
@@ -29,22 +29,42 @@ func (r *rig) interruptCommit(function string) {
 	eventually(r.t, "a commit waits", func() bool { return r.number("select count("+function+"(pid))"+inStandbyWait) > 0 })
 }
 
+// wantUnconfirmed cancels the commit of a batch, which must get no answer.
+func (r *rig) wantUnconfirmed(ses *session, b *sdk.Batch) {
+	r.t.Helper()
+	seq := ses.send(b)
+	r.interruptCommit("pg_cancel_backend")
+	if !ses.until(func() bool { return ses.failed != nil || ses.outcomes[seq] != nil }) || ses.said(seq) != nil {
+		r.t.Fatalf("answered %q, want the session to fail", kinds(ses.said(seq)))
+	}
+}
+
+// wantInterrupted cancels all commits of a call, which must fail.
+func (r *rig) wantInterrupted(call func() error) {
+	r.t.Helper()
+	result := make(chan error, 1)
+	go func() { result <- call() }()
+	eventually(r.t, "the call ends", func() bool {
+		return r.number("select count(pg_cancel_backend(pid))"+inStandbyWait) == 0 && len(result) > 0
+	})
+	if <-result == nil {
+		r.t.Error("it succeeded without the standby")
+	}
+}
+
 func TestACancelledWaitForTheStandbyIsNotDurable(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, ownServer(t))
-	r.exec("alter role twg set client_min_messages = error")
 	s := r.sink()
 	e := r.acquire(s, "one", streamA)[0]
 	ses := r.open(s)
 	ses.deliver(span(t, e, 0, 10))
+	r.exec("create function hush() returns trigger language plpgsql as 'begin set client_min_messages = error; return null; end'",
+		"create constraint trigger hush after insert on raw initially deferred for each row execute function hush()")
 	r.loseStandby()
 
 	for range 2 { // the second session finds the rows, on this server only
-		seq := ses.send(span(t, e, 10, 20))
-		r.interruptCommit("pg_cancel_backend")
-		if !ses.until(func() bool { return ses.failed != nil || ses.outcomes[seq] != nil }) || ses.said(seq) != nil {
-			t.Fatalf("answered %q, want the session to fail", kinds(ses.said(seq)))
-		}
+		r.wantUnconfirmed(ses, span(t, e, 10, 20))
 		ses.abort()
 		ses = r.open(s)
 	}
@@ -59,19 +79,32 @@ func TestACancelledWaitForTheStandbyIsNotDurable(t *testing.T) {
 func TestNoEpochIsIssuedWithoutTheStandby(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, ownServer(t))
+	r.exec("alter role twg set client_min_messages = error")
 	s := r.sink()
 	r.acquire(s, "one", streamA)
 	r.loseStandby()
-	result := make(chan error, 1)
-	go func() {
+	r.wantInterrupted(func() error {
 		_, err := s.Acquire(t.Context(), "two", []sdk.Stream{streamA})
-		result <- err
-	}()
-	eventually(t, "Acquire ends", func() bool {
-		return r.number("select count(pg_cancel_backend(pid))"+inStandbyWait) == 0 && len(result) > 0
+		return err
 	})
-	if <-result == nil {
-		t.Error("it was issued")
+}
+
+// Raw is pruned on a secondary's word, and a visible row need not have reached the standby.
+func TestASecondaryVouchesOnlyWithItsStandby(t *testing.T) {
+	for _, mode := range []string{"append", "upsert"} {
+		t.Run(mode, func(t *testing.T) {
+			r := newTypedRigAt(t, ownServer(t), mode)
+			h, s := r.start(), r.sink()
+			ask := func() error {
+				_, err := s.Held(t.Context(), []sdk.Stream{streamA})
+				return err
+			}
+			h.write(0, put(1, 1))
+			r.fatal(ask())
+			r.loseStandby()
+			r.wantInterrupted(ask)
+			r.wantUnconfirmed(h.session, h.batch(0, put(1, 1)))
+		})
 	}
 }
 

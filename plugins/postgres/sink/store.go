@@ -2,6 +2,7 @@ package sink
 
 import (
 	"context"
+	"slices"
 
 	"github.com/twg-io/twg/sdk"
 )
@@ -28,12 +29,20 @@ func (s *Sink) Coverage(ctx context.Context, lane string, streams []sdk.Stream) 
 }
 
 // Held implements sdk.Inventory. It is asked only now and then, so it also tidies up.
-func (s *Sink) Held(ctx context.Context, streams []sdk.Stream) ([]sdk.StreamCoverage, error) {
-	if err := s.call(ctx, &s.lanes, func(o *opened) error { return o.store.Join(ctx, o.conn, streams) }); err != nil {
-		return nil, err
-	}
-	return s.Coverage(ctx, sdk.LaneOwn, streams)
+func (s *Sink) Held(ctx context.Context, streams []sdk.Stream) (out []sdk.StreamCoverage, err error) {
+	err = s.call(ctx, &s.lanes, func(o *opened) (err error) {
+		if err = o.store.Join(ctx, o.conn, streams); err != nil {
+			return err
+		}
+		if out, err = o.store.Coverage(ctx, o.conn, sdk.LaneOwn, streams); err != nil || !slices.ContainsFunc(out, holdsAny) {
+			return err
+		}
+		return o.store.Confirm(ctx, o.conn)
+	})
+	return out, err
 }
+
+func holdsAny(c sdk.StreamCoverage) bool { return c.Set != nil && len(c.Set.Held()) > 0 }
 
 // Cursors implements sdk.OffsetStore.
 func (s *Sink) Cursors(ctx context.Context, streams []sdk.Stream) (out []sdk.Cursor, err error) {

@@ -15,6 +15,7 @@ import (
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/frame"
 	"github.com/twg-io/twg/sdk/table/tabletest"
+	"github.com/twg-io/twg/test/services/postgres"
 )
 
 // typedRig is a database with the settings and contracts of a typed sink.
@@ -26,8 +27,12 @@ type typedRig struct {
 }
 
 func newTypedRig(t *testing.T, mode string, statements ...string) *typedRig {
+	return newTypedRigAt(t, shared, mode, statements...)
+}
+
+func newTypedRigAt(t *testing.T, server *postgres.Server, mode string, statements ...string) *typedRig {
 	t.Parallel()
-	r := &typedRig{rig: newRig(t, shared), mode: mode, table: "orders", contracts: []sdk.Contract{orders()}}
+	r := &typedRig{rig: newRig(t, server), mode: mode, table: "orders", contracts: []sdk.Contract{orders()}}
 	r.conn = r.connect()
 	for _, sql := range statements {
 		r.query(sql)
