@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/twg-io/twg/host/contract/spec"
 	"github.com/twg-io/twg/host/contract/value"
@@ -32,10 +33,12 @@ func (f *field) tellsOperation() bool {
 	return f.inValue() && operationName.MatchString(f.name) && slices.ContainsFunc(f.values, likeWrite)
 }
 
+var celEscapes = strings.NewReplacer(`\`, `\\`, `'`, `\'`)
+
 func (f *field) deleteCondition() string {
 	place := "value"
 	for _, step := range f.path {
-		place += "['" + step + "']"
+		place += "['" + celEscapes.Replace(step) + "']"
 	}
 	if i := slices.IndexFunc(f.values, likeDelete); i >= 0 {
 		return place + " == '" + f.values[i].Text() + "'"

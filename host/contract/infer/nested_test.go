@@ -19,6 +19,7 @@ func TestValuesInDisguise(t *testing.T) {
 		{`{"rate":{"$numberDecimal":"0.5"},"ref":"{\"$oid\":\"65a1\"}"}`, "rate decimal(18,2); ref string", "", ""},
 		{`{"placed":1709633944.123456789}`, "placed decimal(38,9)", "", "May be a time"},
 		{`{"m":{"op":"I"}} | {"m":{"op":"D"}}`, "m_op string /m/op", "", `delete_when = "value['m']['op'] == 'D'"`},
+		{`{"row's op":"I"}`, "row_s_op string /row's op", "", `value['row\\'s op']`},
 		{`[1] => {"n":1}`, "n int64; key list(int64) key null", "", "key:/0"},
 	} {
 		r, err := Contract("orders", sampleOf("", strings.Split(c.records, " | ")...))
