@@ -123,10 +123,9 @@ func (st *Store) Expand(sql string) string { return st.t.expand(sql) }
 // "create ... if not exists" fails when two do it at the same time.
 const ddlLock = 0x74776764646c
 
-// Alone runs f in a transaction beside which nobody else makes tables. Every
-// process comes through here when it opens the database: one that stands still
-// in f holds back the others for some seconds, then the server ends its
-// transaction.
+// Alone runs f in a transaction beside which nobody else makes tables. A process that
+// stands still in f holds back the others for some seconds, and one whose commit waits for
+// a standby does so without end. So readers come here only if a table is missing.
 func Alone(ctx context.Context, conn *pgx.Conn, f func(pgx.Tx) error) error {
 	return inTx(ctx, conn, func(tx pgx.Tx) error {
 		// What others have made since the transaction began, the server process hears
@@ -148,7 +147,7 @@ func (st *Store) Open(ctx context.Context, conn *pgx.Conn) error {
 		err = st.check(ctx, conn)
 	}
 	if err == nil && st.table.Typed {
-		err = Alone(ctx, conn, func(tx pgx.Tx) error { return st.openTyped(ctx, tx) })
+		err = st.openTyped(ctx, conn)
 	} else if err == nil {
 		err = st.openRaw(ctx, conn)
 	}

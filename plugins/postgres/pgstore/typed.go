@@ -17,9 +17,9 @@ import (
 // becomes of the tables. They have no row in targets.
 
 // openTyped refuses to go on from the positions of a raw table of the same name.
-func (st *Store) openTyped(ctx context.Context, tx pgx.Tx) error {
+func (st *Store) openTyped(ctx context.Context, conn *pgx.Conn) error {
 	var raw bool
-	err := tx.QueryRow(ctx, st.t.expand(`select exists (select from {targets} t join {streams} s using (target)
+	err := conn.QueryRow(ctx, st.t.expand(`select exists (select from {targets} t join {streams} s using (target)
 		join {coverage} c on c.stream = s.id where target = $1 and c.reason = '')`), unprepared, st.target).Scan(&raw)
 	if err != nil {
 		return err
@@ -28,7 +28,10 @@ func (st *Store) openTyped(ctx context.Context, tx pgx.Tx) error {
 		return sdk.Errorf(sdk.KindFatal, "", "%s holds raw records and cannot become a typed table; remove mode, or choose another table. If you have dropped it and want its name, run: delete from %s where stream in (select id from %s where target = %s);",
 			st.target, st.t.coverage, st.t.streams, Literal(st.target))
 	}
-	return st.makeUses(ctx, tx)
+	if exists, err := st.hasUses(ctx, conn); exists || err != nil {
+		return err
+	}
+	return Alone(ctx, conn, func(tx pgx.Tx) error { return st.makeUses(ctx, tx) })
 }
 
 // Taken is what typed tables have taken of the stream, whether they gated it then

@@ -21,9 +21,13 @@ type Use struct {
 // uses is no part of a layout: only typed sinks make it and need it.
 func (st *Store) uses() string { return st.t.schema + ".typed_tables" }
 
+func (st *Store) hasUses(ctx context.Context, q querier) (exists bool, err error) {
+	err = q.QueryRow(ctx, "select to_regclass($1) is not null", unprepared, st.uses()).Scan(&exists)
+	return exists, err
+}
+
 func (st *Store) makeUses(ctx context.Context, q querier) error {
-	var exists bool
-	if err := q.QueryRow(ctx, "select to_regclass($1) is not null", unprepared, st.uses()).Scan(&exists); err != nil || exists {
+	if exists, err := st.hasUses(ctx, q); exists || err != nil {
 		return err
 	}
 	sql := "create table " + st.uses() + " (target text, topic text, contract text, schema text not null, tables text[] not null, primary key (target, topic, contract));"

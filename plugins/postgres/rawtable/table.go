@@ -5,6 +5,7 @@ package rawtable
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -64,6 +65,9 @@ const createSQL = `create table if not exists %s (
 	"headers" bytea[]
 )`
 
+// ErrMissing is about a table that does not exist.
+var ErrMissing = errors.New("there is none")
+
 // Open finds the table, makes it first if that is asked for, and refuses what
 // rows cannot be written into durably and once.
 func Open(ctx context.Context, conn *pgx.Conn, name pgx.Identifier, create bool) (*Table, error) {
@@ -77,7 +81,7 @@ func Open(ctx context.Context, conn *pgx.Conn, name pgx.Identifier, create bool)
 		return nil, fmt.Errorf("open table %s: %w", name.Sanitize(), err)
 	}
 	if oid == 0 {
-		return nil, sdk.Errorf(sdk.KindFatal, "open table "+name.Sanitize(), "there is none; create it, or set create_table = true")
+		return nil, sdk.Errorf(sdk.KindFatal, "open table "+name.Sanitize(), "%w; create it, or set create_table = true", ErrMissing)
 	}
 	t, err := describe(ctx, conn, oid)
 	if err != nil {

@@ -5,6 +5,7 @@ package sink
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -109,10 +110,12 @@ func (c *config) prepare(ctx context.Context, o *opened) (err error) {
 	if c.typed != nil {
 		return c.prepareTyped(ctx, o)
 	}
-	err = pgstore.Alone(ctx, o.conn, func(tx pgx.Tx) error {
-		o.table, err = rawtable.Open(ctx, tx.Conn(), c.name, c.set.CreateTable)
-		return err
-	})
+	if o.table, err = rawtable.Open(ctx, o.conn, c.name, false); errors.Is(err, rawtable.ErrMissing) {
+		err = pgstore.Alone(ctx, o.conn, func(pgx.Tx) error {
+			o.table, err = rawtable.Open(ctx, o.conn, c.name, c.set.CreateTable)
+			return err
+		})
+	}
 	if err != nil {
 		return err
 	}

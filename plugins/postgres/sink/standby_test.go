@@ -4,6 +4,7 @@ package sink
 
 import (
 	"context"
+	"sync"
 	"testing"
 
 	"github.com/twg-io/twg/sdk"
@@ -129,4 +130,22 @@ func TestTheStoreCanBeReadWithoutTheStandby(t *testing.T) {
 	defer cancel()
 	_, err := r.sink().Coverage(ctx, sdk.LaneRaw, []sdk.Stream{streamA})
 	r.fatal(err)
+}
+
+func TestTheStoreCanBeReadWhileATypedSinkWaitsToStart(t *testing.T) {
+	r := newTypedRigAt(t, ownServer(t), "append")
+	r.acquire(r.rig.sink(), "one", streamA)
+	r.acquire(r.sink(), "one", streamA)
+	r.loseStandby()
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	var starting sync.WaitGroup
+	defer starting.Wait()
+	defer cancel()
+	cfg := r.sink().cfg
+	starting.Go(func() { cfg.openToWrite(ctx) })
+	eventually(t, "the start waits", func() bool { return r.number("select count(*)"+inStandbyWait+" and query = 'commit'") > 0 })
+	for _, s := range []*Sink{r.rig.sink(), r.sink()} {
+		_, err := s.Coverage(ctx, sdk.LaneRaw, []sdk.Stream{streamA})
+		r.fatal(err)
+	}
 }
