@@ -108,7 +108,7 @@ func (c *resetCmd) survey(ctx context.Context, in *intervention) ([]reset.Offer,
 	defer cancel()
 	offers, err := reset.Survey(ctx, in.cfg.Source, in.cfg.Limits, streamPattern(c.Stream))
 	if errors.Is(err, reset.ErrNoStream) {
-		err = fmt.Errorf("--stream %s: %w within %s; check the name with twg status, and stop the hosts that run this pipeline", c.Stream, err, c.ConnectTimeout)
+		err = fmt.Errorf("--stream %s: %w within %s; check the name with twg status, see that the source is allowed to read it, and stop the hosts that run this pipeline", c.Stream, err, c.ConnectTimeout)
 	}
 	if err != nil {
 		return nil, &exitError{exitEnvironment, in.about(in.p, err)}

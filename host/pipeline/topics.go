@@ -22,6 +22,8 @@ const absentGrace = 2 * time.Second
 // topics holds the source's latest report on the topics it should read.
 type topics struct {
 	list []sdk.Topic
+	// withdrawn have become absent. They fail UntilCaughtUp even after the source has given them up.
+	withdrawn []sdk.Topic
 	// absentSince and pendingSince are zero while no topic is in that state. A topic
 	// that is only partly pending does not count: another host reads that part.
 	absentSince, pendingSince time.Time
@@ -29,9 +31,23 @@ type topics struct {
 }
 
 func (t *topics) update(list []sdk.Topic) {
+	t.noteWithdrawn(list)
 	t.list = list
 	trackSince(&t.absentSince, t.any(sdk.TopicAbsent))
 	trackSince(&t.pendingSince, slices.ContainsFunc(list, t.isPending))
+}
+
+func (t *topics) noteWithdrawn(next []sdk.Topic) {
+	for _, x := range next {
+		if isAbsent(x) && hasPresent(t.list, x.Name) {
+			t.withdrawn = append(t.withdrawn, x)
+		}
+	}
+	t.withdrawn = slices.DeleteFunc(t.withdrawn, func(x sdk.Topic) bool { return hasPresent(next, x.Name) })
+}
+
+func hasPresent(list []sdk.Topic, name string) bool {
+	return slices.ContainsFunc(list, func(x sdk.Topic) bool { return x.Name == name && !isAbsent(x) })
 }
 
 // isPending reports whether none of the topic is readable yet.
@@ -89,7 +105,8 @@ func (t *topics) pending() string {
 // absent returns an error that names the missing topics, or nil.
 func (t *topics) absent() error {
 	var parts []string
-	for _, x := range t.list {
+	givenUp := slices.DeleteFunc(slices.Clone(t.withdrawn), func(x sdk.Topic) bool { return slices.Contains(t.list, x) })
+	for _, x := range slices.Concat(t.list, givenUp) {
 		if x.Presence == sdk.TopicAbsent {
 			parts = append(parts, fmt.Sprintf("topic %q cannot be read: %s", x.Name, x.Reason))
 		}

@@ -42,7 +42,7 @@ func (n *narrowed) explain(err error, s pipeline.Status) error {
 	case failed != nil:
 		return fmt.Errorf("%w: %w", err, failed)
 	case n.stream == nil:
-		return errors.New("the source has not offered this stream; check the name with twg status, and stop the hosts that run this pipeline")
+		return errors.New("the source has not offered this stream; check the name with twg status, see that the source is allowed to read it, and stop the hosts that run this pipeline")
 	case n.endless:
 		return fmt.Errorf("%w; the peer has to connect and send the record again", err)
 	}

@@ -1,12 +1,14 @@
 package source
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
@@ -138,14 +140,18 @@ func (r *reader) noteFirstParts(now map[string]topicInfo, missing map[string]err
 	r.announcing.Lock()
 	defer r.announcing.Unlock()
 	if r.firstParts == nil {
-		r.firstParts = make(map[string]int)
+		r.firstParts, r.firstDenied = make(map[string]int), make(map[string]time.Time)
 	} else if r.set.TopicPattern != "" {
 		return // what matches from now on is new
 	}
 	for _, topic := range r.topicNames(now, missing) {
 		info, there := now[topic]
-		if _, known := r.firstParts[topic]; !known && (there || errors.Is(missing[topic], kerr.UnknownTopicOrPartition)) {
+		switch _, known := r.firstParts[topic]; {
+		case known:
+		case there || errors.Is(missing[topic], kerr.UnknownTopicOrPartition):
 			r.firstParts[topic] = len(info.leaders)
+		case isDenied(missing[topic]):
+			r.firstDenied[topic] = cmp.Or(r.firstDenied[topic], time.Now())
 		}
 	}
 }

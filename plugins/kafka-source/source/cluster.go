@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -24,10 +25,13 @@ type cluster struct {
 	names   []string
 	pattern *regexp.Regexp
 
-	mu      sync.Mutex
-	id      string
-	topics  map[string]topicInfo
-	brokers []int32
+	denialPatience time.Duration
+
+	mu          sync.Mutex
+	id          string
+	topics      map[string]topicInfo
+	brokers     []int32
+	deniedSince map[string]time.Time
 }
 
 type topicInfo struct {
@@ -40,11 +44,11 @@ type leader struct{ broker, epoch int32 }
 // refresh asks for the topics' metadata. The topics that do not exist, or
 // cannot be described, are returned with the reason.
 func (c *cluster) refresh(ctx context.Context) (map[string]error, error) {
-	resp, err := metadataRequest(c.names).RequestWith(ctx, c.client)
+	resp, err := c.ask(ctx, c.names)
 	if err != nil {
 		return nil, err
 	}
-	if err := kerr.ErrorForCode(resp.ErrorCode); err != nil {
+	if err := c.addHidden(ctx, resp); err != nil {
 		return nil, err
 	}
 	topics, missing := c.readTopics(resp)
@@ -53,12 +57,20 @@ func (c *cluster) refresh(ctx context.Context) (map[string]error, error) {
 	if resp.ClusterID != nil {
 		c.id = *resp.ClusterID
 	}
-	c.topics = topics
+	c.topics, c.deniedSince = topics, missingSince(c.deniedSince, missing, kerr.TopicAuthorizationFailed)
 	c.brokers = c.brokers[:0]
 	for _, b := range resp.Brokers {
 		c.brokers = append(c.brokers, b.NodeID)
 	}
 	return missing, nil
+}
+
+func (c *cluster) ask(ctx context.Context, names []string) (*kmsg.MetadataResponse, error) {
+	resp, err := metadataRequest(names).RequestWith(ctx, c.client)
+	if err != nil {
+		return nil, err
+	}
+	return resp, kerr.ErrorForCode(resp.ErrorCode)
 }
 
 // metadataRequest asks about the named topics; nil stands for all.

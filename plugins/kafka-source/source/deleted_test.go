@@ -24,14 +24,17 @@ func TestWhenANamedTopicIsGone(t *testing.T) {
 		"only just unknown":   {[]error{unknown, unknown}, fetched, false},
 		"known in between":    {[]error{unknown, nil, unknown}, fetched, false},
 		"forbidden":           {[]error{denied, denied, denied}, fetched, false},
+		"long forbidden":      {[]error{denied, denied, denied, denied, denied}, fetched, true},
 		"not yet in the sink": {[]error{unknown, unknown, unknown}, fetched - 1, false},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			r := &reader{set: &Settings{}, table: tableAt(t, fetched, c.durable)}
+			r := &reader{set: &Settings{}, cluster: &cluster{denialPatience: 2 * deletedAfter}, table: tableAt(t, fetched, c.durable)}
 			var gone bool
 			for _, err := range c.answers {
 				<-time.After(deletedAfter / 2)
-				r.noteUnknown(map[string]error{"t": err})
+				missing := map[string]error{"t": err}
+				r.noteUnknown(missing)
+				r.cluster.deniedSince = missingSince(r.cluster.deniedSince, missing, denied)
 				gone = r.isGone("t", err)
 			}
 			if gone != c.want {

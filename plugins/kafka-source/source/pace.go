@@ -45,6 +45,6 @@ func (r *reader) awaitQuota(ctx context.Context, broker int32, until time.Time) 
 	}
 	s := subject{waitQuota, partition{num: broker}}
 	defer r.waits.end(s)
-	r.waits.note(s, wait{until: until, reason: fmt.Sprintf("broker %d throttles this client; raise its quota (consumer_byte_rate)", broker)})
+	r.waits.note(s, wait{until: until, reason: fmt.Sprintf("broker %d throttles this client; raise its quota (consumer_byte_rate or request_percentage)", broker)})
 	pause(ctx, time.Until(until))
 }

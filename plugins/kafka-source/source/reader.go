@@ -66,6 +66,8 @@ type reader struct {
 	// by announcing.
 	picked     picked
 	firstParts map[string]int
+	// firstDenied is when a topic was refused that had not been seen yet. Guarded by announcing.
+	firstDenied map[string]time.Time
 
 	announceWanted, metadataWanted, lagWanted, othersWanted chan struct{} // one slot each
 
@@ -82,7 +84,7 @@ func open(set *Settings, log *slog.Logger, ev sdk.Events, listener waitListener)
 		set: set, log: log, events: ev,
 		table: newTable(), large: semaphore.NewWeighted(set.prefetch()), commits: newTurns(),
 		seeds:          newSeeds(set),
-		cluster:        &cluster{names: set.Topics, pattern: set.pattern()},
+		cluster:        &cluster{names: set.Topics, pattern: set.pattern(), denialPatience: set.denialPatience()},
 		chunks:         make(chan chunk),
 		announceWanted: make(chan struct{}, 1),
 		metadataWanted: make(chan struct{}, 1),

@@ -34,12 +34,15 @@ func TestRealOldCluster(t *testing.T) {
 	}
 	t.Cleanup(func() { _ = c.Close() })
 	for name, test := range map[string]func(*testing.T, *broker){
-		"two topics":  func(t *testing.T, b *broker) { readsTwoTopics(t, b, "classic") },
-		"time":        startsAtATime,
-		"rack":        readsInItsRack,
-		"static":      func(t *testing.T, b *broker) { staticMemberGetsNewTopic(t, b, "classic") },
-		"credentials": func(t *testing.T, b *broker) { renewsTokens(t, b, c.Node(0).TokenAddr()) },
-		"permissions": func(t *testing.T, b *broker) { outlastsMissingPermissions(t, b, c.Node(0).TokenAddr()) },
+		"two topics":   func(t *testing.T, b *broker) { readsTwoTopics(t, b, "classic") },
+		"time":         startsAtATime,
+		"rack":         readsInItsRack,
+		"static":       func(t *testing.T, b *broker) { staticMemberGetsNewTopic(t, b, "classic") },
+		"credentials":  func(t *testing.T, b *broker) { renewsTokens(t, b, c.Node(0).TokenAddr()) },
+		"hidden match": func(t *testing.T, b *broker) { missesAHiddenMatch(newGuest(t, b, c.Node(0).TokenAddr())) },
+		"hidden name":  func(t *testing.T, b *broker) { givesUpAHiddenName(newGuest(t, b, c.Node(0).TokenAddr())) },
+		"late grant":   func(t *testing.T, b *broker) { readsWhatCameBeforeTheGrant(newGuest(t, b, c.Node(0).TokenAddr())) },
+		"permissions":  func(t *testing.T, b *broker) { outlastsMissingPermissions(t, b, c.Node(0).TokenAddr()) },
 	} {
 		s.run(name, func(t *testing.T) { test(t, connect(t, c.Addrs())) })
 	}
@@ -93,6 +96,10 @@ func renewsTokens(t *testing.T, b *broker, addr string) {
 	h.untilAt(topic, 0, 10)
 }
 
+func may(op kadm.ACLOperation) *kadm.ACLBuilder {
+	return kadm.NewACLs().Allow("User:alice").AllowHosts("*").Operations(op).ResourcePatternType(kadm.ACLPatternLiteral)
+}
+
 func outlastsMissingPermissions(t *testing.T, b *broker, addr string) {
 	topic, file := name(t), filepath.Join(t.TempDir(), "token")
 	b.create(1, topic, nil)
@@ -104,9 +111,6 @@ func outlastsMissingPermissions(t *testing.T, b *broker, addr string) {
 	expired.close()
 	writeFile(t, file, unsignedToken("alice", time.Hour)+"\n")
 
-	may := func(op kadm.ACLOperation) *kadm.ACLBuilder {
-		return kadm.NewACLs().Allow("User:alice").AllowHosts("*").Operations(op).ResourcePatternType(kadm.ACLPatternLiteral)
-	}
 	must := func(_ any, err error) {
 		if err != nil {
 			t.Fatal(err)

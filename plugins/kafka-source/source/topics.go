@@ -111,8 +111,8 @@ func absent(name string, err error) sdk.Topic {
 	switch {
 	case errors.Is(err, kerr.UnknownTopicOrPartition):
 		t.Reason = "it does not exist; create it, or correct topics"
-	case errors.Is(err, kerr.TopicAuthorizationFailed):
-		t.Reason = "the user may not read it; allow DESCRIBE and READ on it, or correct topics"
+	case isDenied(err):
+		t.Reason = "the user may not read it; allow DESCRIBE and READ on it, or leave it out"
 	case errors.Is(err, kerr.InvalidTopicException):
 		t.Reason = "the brokers accept no topic of that name; correct topics"
 	case err != nil:

@@ -100,10 +100,14 @@ func (r *reader) refreshMetadata(ctx context.Context, known map[string]string) {
 
 // logMissing says once what is wrong with a topic.
 func (r *reader) logMissing(missing map[string]error, known map[string]string) {
-	for topic := range known {
-		if missing[topic] == nil {
+	now := r.cluster.current()
+	for topic, why := range known {
+		if _, there := now[topic]; there {
 			delete(known, topic)
 			r.log.Info("topic is there", "topic", topic)
+		} else if missing[topic] == nil {
+			delete(known, topic)
+			r.log.Warn("no longer waiting for the topic; it is read again if it comes back", "topic", topic, "error", why)
 		}
 	}
 	for topic, err := range missing {
