@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/twg-io/twg/plugins/parquet/disk"
-	"github.com/twg-io/twg/plugins/parquet/linklog"
 	"github.com/twg-io/twg/plugins/parquet/repair"
+	"github.com/twg-io/twg/plugins/parquet/tablelog"
 )
 
 type lakeCmd struct {
@@ -31,10 +31,8 @@ func (c *lakeRepairCmd) Run(ctx context.Context, a *app) error {
 	defer dir.Close()
 	report, err := repair.Run(ctx, dir, repair.Options{DryRun: c.DryRun, Progress: fileProgress(a.stderr)})
 	switch {
-	case errors.Is(err, repair.ErrNoLog):
+	case errors.Is(err, repair.ErrNoLog), errors.Is(err, tablelog.ErrNotRoot):
 		return usageError("repair %s: %w", c.Dir, err)
-	case errors.Is(err, linklog.ErrForeign):
-		return usageError("repair %s: it holds typed tables, which need no repair", c.Dir)
 	case ctx.Err() != nil:
 		return errInterrupted
 	case err != nil:

@@ -14,16 +14,21 @@ func (l *Log[C]) Replace(n uint64, content io.Reader) error {
 		return err
 	}
 	defer t.Discard()
+	if err := t.ReplaceWith(l.name(n), content); err != nil {
+		return err
+	}
+	return l.lockAndSync()
+}
+
+// ReplaceWith is Replace after writing and syncing the content.
+func (t *Temp) ReplaceWith(name string, content io.Reader) error {
 	if _, err := io.Copy(t, content); err != nil {
 		return err
 	}
 	if err := t.Sync(); err != nil {
 		return err
 	}
-	if err := t.Replace(l.name(n)); err != nil {
-		return err
-	}
-	return l.lockAndSync()
+	return t.Replace(name)
 }
 
 // Mark durably puts an empty file beside the commits, unless it is there.

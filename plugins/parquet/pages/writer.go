@@ -101,6 +101,7 @@ func (w *Writer) Finish(f *footer.Footer) error {
 	if err != nil {
 		return err
 	}
+	footer.DropPartialBounds(w.groups)
 	meta.RowGroups = w.groups
 	for _, group := range w.groups {
 		meta.NumRows += group.NumRows

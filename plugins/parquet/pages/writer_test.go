@@ -185,3 +185,42 @@ func statisticsOf(node parquet.Node, pageBytes int, values []any) format.Statist
 	}
 	return got(w, w.EndRowGroup()).groups[0].Columns[0].MetaData.Statistics
 }
+
+func TestAColumnHasBoundsInAllRowGroupsOrNone(t *testing.T) {
+	long := strings.Repeat("z", maxBoundBytes+1)
+	for name, c := range map[string]struct {
+		node    parquet.Node
+		groups  []any
+		bounded int
+	}{
+		"NaN":        {parquet.Leaf(parquet.DoubleType), []any{1.0, math.NaN(), 2.0}, 0},
+		"long text":  {parquet.String(), []any{long, "a"}, 0},
+		"empty text": {parquet.String(), []any{"", "a"}, 2},
+		"only nulls": {parquet.String(), []any{"a", nil}, 1},
+	} {
+		if n := boundedGroups(c.node, c.groups); n != c.bounded {
+			t.Errorf("%s: %d row groups have bounds, want %d", name, n, c.bounded)
+		}
+	}
+}
+
+// boundedGroups writes a row group for each value.
+func boundedGroups(node parquet.Node, values []any) (n int) {
+	var file bytes.Buffer
+	w := NewWriter(&file, parquet.NewSchema("", parquet.Group{"c": parquet.Optional(node)}), nil, 1<<10)
+	for _, v := range values {
+		if v == nil {
+			w.Columns[0].Null(0, 0)
+		} else {
+			w.Columns[0].add(parquet.ValueOf(v).Level(0, 1, 0))
+		}
+		got(w, w.EndRowGroup())
+	}
+	got(w, w.Finish(&footer.Footer{Kind: footer.Data}))
+	for _, g := range got(parquet.OpenFile(bytes.NewReader(file.Bytes()), int64(file.Len()))).Metadata().RowGroups {
+		if g.Columns[0].MetaData.Statistics.MaxValue != nil {
+			n++
+		}
+	}
+	return n
+}

@@ -10,6 +10,7 @@ import (
 	"github.com/twg-io/twg/plugins/parquet/dirlog"
 	"github.com/twg-io/twg/plugins/parquet/disk"
 	"github.com/twg-io/twg/plugins/parquet/lanes"
+	"github.com/twg-io/twg/plugins/parquet/tablelog"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -40,7 +41,11 @@ type Report struct {
 // interrupted at any moment, and run again.
 func Run(ctx context.Context, dir disk.Dir, opt Options) (Report, error) {
 	r := run{Options: opt, dir: dir}
-	for _, step := range []func(context.Context) error{r.repairFiles, r.lookForOldWriter, r.convertLanes} {
+	steps := []func(context.Context) error{r.repairFiles, r.lookForOldWriter, r.convertLanes}
+	if typed, _, _ := tablelog.Holds(dir); typed { // an error is met again, and in a raw log need not end the run
+		steps = []func(context.Context) error{r.repairTables}
+	}
+	for _, step := range steps {
 		if err := step(ctx); err != nil {
 			return r.Report, err
 		}
@@ -80,11 +85,15 @@ func (r *run) repairFiles(ctx context.Context) error {
 		if err := errors.Join(r.repairFile(log, n), ctx.Err()); err != nil {
 			return err
 		}
-		if r.Progress != nil {
-			r.Progress(r.Files-i, r.Files)
-		}
+		r.progress(r.Files - i)
 	}
 	return nil
+}
+
+func (r *run) progress(done int) {
+	if r.Progress != nil {
+		r.Progress(done, r.Files)
+	}
 }
 
 func (r *run) repairFile(log *dirlog.Log, n uint64) error {
@@ -92,7 +101,10 @@ func (r *run) repairFile(log *dirlog.Log, n uint64) error {
 	if r.DryRun {
 		do = log.NeedsRepair
 	}
-	old, err := do(n)
+	return r.count(do(n))
+}
+
+func (r *run) count(old bool, err error) error {
 	if old {
 		r.Repaired++
 	}

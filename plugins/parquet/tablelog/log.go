@@ -76,10 +76,13 @@ func (l *Log) Close() (err error) {
 }
 
 // Folders names the tables and Refused.
-func (l *Log) Folders() []string {
+func (l *Log) Folders() []string { return append(l.Tables(), Refused) }
+
+// Tables names the tables, in order.
+func (l *Log) Tables() []string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return append(slices.Sorted(maps.Keys(l.tables)), Refused)
+	return slices.Sorted(maps.Keys(l.tables))
 }
 
 // Folder opens a folder, making it if it is missing. Only tables' files end in
