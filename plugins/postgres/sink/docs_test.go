@@ -25,9 +25,11 @@ func section(t *testing.T, heading string) string {
 	return text
 }
 
+var sqlBlock = regexp.MustCompile("(?s)```sql\n(.*?)```")
+
 // documentedSQL is a section's block of SQL number n.
 func documentedSQL(t *testing.T, heading string, n int) string {
-	return regexp.MustCompile("(?s)```sql\n(.*?)```").FindAllStringSubmatch(section(t, heading), -1)[n][1]
+	return sqlBlock.FindAllStringSubmatch(section(t, heading), -1)[n][1]
 }
 
 func TestDocumentedQueriesTakeAnyRecord(t *testing.T) {
@@ -44,6 +46,25 @@ func TestDocumentedQueriesTakeAnyRecord(t *testing.T) {
 	if rows := results[1].Rows; len(rows) != len(recs) || string(rows[0][5]) != "o-1" {
 		t.Errorf("%d rows, the first is %s", len(rows), rows[0])
 	}
+}
+
+func TestDocumentedIncrementalCopyMissesNoLateCommit(t *testing.T) {
+	r := newTypedRigAt(t, ownServer(t), "append")
+	page, err := os.ReadFile("../../../docs/query.md")
+	r.fatal(err)
+	_, text, _ := strings.Cut(string(page), "### Reading only what is new")
+	blocks := sqlBlock.FindAllStringSubmatch(text, 2)
+	r.start().write(0, put(0, 0))
+	r.query(blocks[0][1])
+	release := r.holdAt99()
+	slow, fast := r.start(), r.start()
+	seq := slow.send(slow.batch(1, put(1, 1), put(2, 99)))
+	r.awaitBlocked(1)
+	fast.write(3, put(3, 3))
+	r.query(blocks[1][1])
+	release()
+	slow.answer(seq, 1)
+	eventually(t, "each row is copied once", func() bool { return r.query(blocks[1][1]+"select id from orders_copy order by 1") == "0 1 2 3" })
 }
 
 // newRole returns the same database as a new role without privileges.
