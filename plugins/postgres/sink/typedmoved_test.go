@@ -108,3 +108,25 @@ func TestTypedOidsOfADumpMeanNothing(t *testing.T) {
 	r.table = "b"
 	r.start().write(0, put(0, 0))
 }
+
+func TestTypedSwappedTableIsPointedOutOnce(t *testing.T) {
+	for _, mode := range []string{"append", "upsert"} {
+		t.Run(mode, func(t *testing.T) {
+			r := newTypedRig(t, mode)
+			r.table = fmt.Sprint("swapped", databases.Add(1))
+			h := r.start()
+			const swap = "create table copied (like $T including all); drop table $T; alter table copied rename to $T"
+			for i, step := range []struct {
+				sql      string
+				warnings int
+			}{{"vacuum full $T", 0}, {"drop table $T", 0}, {swap, 1}, {"alter table $T add more text", 1},
+				{"update _twg.targets set file = file; " + swap, 1}, {swap, 2}} { // the update is like a restore
+				r.query(step.sql)
+				h.write(int64(i), put(i, i))
+				if n := waits.count("another table has taken.*" + r.table + `"`); n != step.warnings {
+					t.Fatalf("%d warnings after %s", n, step.sql)
+				}
+			}
+		})
+	}
+}

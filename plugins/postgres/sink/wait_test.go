@@ -10,6 +10,7 @@ import (
 	"net"
 	"regexp"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 )
@@ -34,6 +35,12 @@ func (l *waitLog) Handle(_ context.Context, r slog.Record) error {
 	defer l.mu.Unlock()
 	l.lines = append(l.lines, line)
 	return nil
+}
+
+func (l *waitLog) count(pattern string) int {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return len(regexp.MustCompile(pattern).FindAllString(strings.Join(l.lines, "\n"), -1))
 }
 
 // await returns the submatches of the first line that matches.

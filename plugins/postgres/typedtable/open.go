@@ -70,7 +70,7 @@ func (w *Writer) open(ctx context.Context, t *target) error {
 	if err := w.exec(ctx, "set local lock_timeout = '2s'"); err != nil {
 		return err
 	}
-	for _, step := range []func(context.Context, *target) error{w.migrate, w.examine, w.checkKey, w.readCascades, w.prepare, w.tryRefused, w.tryDeleted} {
+	for _, step := range []func(context.Context, *target) error{w.migrate, w.examine, w.checkKey, w.readCascades, w.prepare, w.tryRefused, w.tryDeleted, w.warnIfReplaced} {
 		if err := step(ctx, t); err != nil {
 			return err
 		}
@@ -106,7 +106,7 @@ func (w *Writer) missingSQL(ctx context.Context, t *target) (string, error) {
 	case rel == nil && !w.cfg.Create:
 		return "", sdk.Errorf(sdk.KindFatal, "", "there is none. Set create_table = true, or run: %s", t.createSQL()+sides)
 	case rel == nil:
-		if sides == "" {
+		if t.made = true; sides == "" {
 			t.warnOfNewTable()
 		}
 		return t.createSQL() + sides, nil

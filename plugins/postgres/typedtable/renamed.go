@@ -20,9 +20,10 @@ type sighting struct {
 }
 
 const (
-	sightingsSQL = `select target from {targets} where table_oid = $1 and file::text = xmin::text and target like '{"Table":%' order by 1`
-	sightSQL     = `insert into {targets} as t values ($1, $2, txid_current() % 4294967296)
-		on conflict (target) do update set file = excluded.file where t.file::text <> t.xmin::text`
+	// sightSQL adds a sighting and returns the earlier ones.
+	sightSQL = `with noted as (insert into {targets} as t values ($1, $2, txid_current() % 4294967296)
+			on conflict (target) do update set file = excluded.file where t.file::text <> t.xmin::text)
+		select target from {targets} where table_oid = $2 and file::text = xmin::text and target like '{"Table":%' order by 1`
 	// leavesSQL are the relations that have the rows of table $1.
 	leavesSQL   = `(select relid from pg_partition_tree($1::oid) where isleaf union select $1::oid) leaves`
 	strandedSQL = `select exists (select from ` + leavesSQL + ` where pg_relation_size(relid) > 0)
@@ -36,13 +37,10 @@ func (w *Writer) checkRenamed(ctx context.Context, r route, t *target) error {
 		return nil
 	}
 	now := sighting{t.name, w.cfg.Pattern.String(), r.topic, t.rel.oid}
-	rows, _ := w.conn.Query(ctx, w.store.Expand(sightingsSQL), now.OID)
+	rows, _ := w.conn.Query(ctx, w.store.Expand(sightSQL), now.key(), now.OID)
 	keys, err := pgx.CollectRows(rows, pgx.RowTo[string])
 	for i := 0; err == nil && i < len(keys); i++ {
 		err = w.supersede(ctx, t, now, keys[i])
-	}
-	if err == nil {
-		_, err = w.conn.Exec(ctx, w.store.Expand(sightSQL), now.key(), now.OID)
 	}
 	return err
 }

@@ -19,6 +19,7 @@ type target struct {
 	contract               *sdk.Contract
 	upsert, remembers      bool
 
+	made       bool // when it was opened
 	rel        *relation
 	refusedOID uint32
 	// fields hold the contract's values; keys and eventTime are among them.
