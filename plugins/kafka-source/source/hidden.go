@@ -58,6 +58,16 @@ func (c *cluster) isLongDenied(topic string) bool {
 	return denied && time.Since(since) >= c.denialPatience
 }
 
+// keptOutSince is when a denial first kept a topic from being started. With the consumer
+// protocol, that of any topic keeps a member out of its group. The caller holds announcing.
+func (r *reader) keptOutSince(topic string) (since time.Time, denied bool) {
+	if len(r.firstDenied) > 0 && r.set.GroupProtocol == "consumer" && !r.set.storeManaged() {
+		return slices.MinFunc(slices.Collect(maps.Values(r.firstDenied)), time.Time.Compare), true
+	}
+	since, denied = r.firstDenied[topic]
+	return since, denied
+}
+
 // missingSince carries forward since when topics have been missing for one cause.
 func missingSince(before map[string]time.Time, missing map[string]error, cause error) map[string]time.Time {
 	since := map[string]time.Time{}

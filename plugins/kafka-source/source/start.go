@@ -83,7 +83,7 @@ func (r *reader) assignment(p partition, id sdk.Stream, held committedOffsets, p
 	if a.Committed == sdk.NoPosition && len(r.set.AdoptOffsets) > 0 && !r.set.storeManaged() {
 		r.startUnadopted(&a)
 	}
-	if asked, denied := r.firstDenied[id.Topic]; denied && a.Initial == sdk.StartLatest { // its end then is not known
+	if asked, denied := r.keptOutSince(id.Topic); denied && a.Initial == sdk.StartLatest { // its end then is not known
 		a.Initial, a.TimestampMS = sdk.StartTimestamp, asked.UnixMilli()
 	}
 	if a.Initial != sdk.StartEarliest {

@@ -120,3 +120,12 @@ func TestAMoveWarnsOfAMatchingTopicWithoutOffsets(t *testing.T) {
 		t.Error("no warning")
 	}
 }
+
+func TestLatestBesideATopicThatWasDenied(t *testing.T) {
+	for protocol, want := range map[string]sdk.StartAt{"classic": sdk.StartLatest, "consumer": sdk.StartTimestamp} {
+		r := &reader{set: &Settings{Start: "latest", Group: "g", GroupProtocol: protocol}, firstDenied: map[string]time.Time{"other": time.UnixMilli(7)}}
+		if a := r.assignment(partition{"t", 0}, sdk.Stream{Topic: "t"}, nil, 1); a.Initial != want || want == sdk.StartTimestamp && a.TimestampMS != 7 {
+			t.Errorf("%s: %+v", protocol, a)
+		}
+	}
+}
