@@ -41,8 +41,12 @@ type Report struct {
 // interrupted at any moment, and run again.
 func Run(ctx context.Context, dir disk.Dir, opt Options) (Report, error) {
 	r := run{Options: opt, dir: dir}
+	typed, err := tablelog.IsTyped(dir)
+	if err != nil {
+		return r.Report, err
+	}
 	steps := []func(context.Context) error{r.repairFiles, r.lookForOldWriter, r.convertLanes}
-	if typed, _, _ := tablelog.Holds(dir); typed { // an error is met again, and in a raw log need not end the run
+	if typed {
 		steps = []func(context.Context) error{r.repairTables}
 	}
 	for _, step := range steps {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"io/fs"
+	"slices"
 
 	"github.com/twg-io/twg/plugins/parquet/footer"
 	"github.com/twg-io/twg/plugins/parquet/linklog"
@@ -31,7 +32,25 @@ func (r *run) repairTables(ctx context.Context) error {
 		err = errors.Join(r.count(files[i].repair(r.DryRun)), ctx.Err())
 		r.progress(i + 1)
 	}
+	if err == nil {
+		r.OldWriter, err = gainedOld(log, files)
+	}
 	return err
+}
+
+// gainedOld reports whether a file has come since before that needs a repair.
+func gainedOld(log *tablelog.Log, before []tableFile) (bool, error) {
+	seen := map[tableFile]bool{}
+	for _, f := range before {
+		seen[f] = true
+	}
+	now, err := tableFiles(log)
+	for _, f := range slices.DeleteFunc(now, func(f tableFile) bool { return seen[f] }) {
+		if old, err := f.repair(true); old || err != nil {
+			return old, err
+		}
+	}
+	return false, err
 }
 
 func tableFiles(log *tablelog.Log) (files []tableFile, _ error) {

@@ -41,7 +41,7 @@ func (w world) tableFiles() (names []string) {
 
 func (a *actor) repair() error {
 	report, err := repair.Run(a.t.Context(), steppedDir{a.process, a}, repair.Options{})
-	if len(report.Damaged) > 0 {
+	if len(report.Damaged) > 0 || report.OldWriter {
 		return fmt.Errorf("%+v", report)
 	}
 	return err
@@ -49,7 +49,7 @@ func (a *actor) repair() error {
 
 func (w world) needsRepairs(want int) error {
 	report, err := repair.Run(w.t.Context(), w.mem.Dir(), repair.Options{DryRun: true})
-	if err == nil && (report.Repaired != want || report.Damaged != nil) {
+	if err == nil && (report.Repaired != want || report.Damaged != nil || report.OldWriter) {
 		err = fmt.Errorf("%+v, want %d to repair", report, want)
 	}
 	return err
@@ -74,5 +74,14 @@ func TestTypedRepairIsDisturbedAtEveryStep(t *testing.T) {
 	everyStep(t, w, "a repair within a merge", always, func(a *actor) error { return a.start().repair() }, (*actor).merge, check)
 	for name, die := range deaths {
 		everyStep(t, w, name, always, die, (*actor).repair, func(a *actor, _ error) error { return check(a, a.start().repair()) })
+	}
+}
+
+func TestTypedRepairNoticesAnOldWriter(t *testing.T) {
+	w := partlyBounded(t)
+	old := w.mem.Bytes(w.tableFiles()[0])
+	report, err := repair.Run(t.Context(), w.mem.Dir(), repair.Options{Progress: func(int, int) { w.mem.Put("a/000000000099.parquet", old) }})
+	if err != nil || !report.OldWriter {
+		t.Errorf("%+v, %v", report, err)
 	}
 }

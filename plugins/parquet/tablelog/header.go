@@ -39,6 +39,15 @@ func Holds(root disk.Dir) (typed, raw bool, err error) {
 	return false, false, err
 }
 
+// IsTyped reports whether root is a typed directory, and leaves the damage in a raw one to its log.
+func IsTyped(root disk.Dir) (bool, error) {
+	typed, _, err := Holds(root)
+	if hasLog, _ := root.Exists(logDir); hasLog {
+		return typed, err
+	}
+	return typed, nil
+}
+
 // ErrNotRoot says that a directory is the folder of one table.
 var ErrNotRoot = errors.New("it is one table of a typed directory: name the directory above it")
 
