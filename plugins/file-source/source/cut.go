@@ -43,13 +43,24 @@ func (t *table) shrunk(f *file, size int64, identified time.Time) {
 
 // beginAnew asks the host for a new stream. It is the host that names it, because
 // only the sink remembers how often a file was cut.
-func (p *pass) beginAnew(tn *turn, copies *trail) {
+func (p *pass) beginAnew(_ context.Context, tn *turn, copies *trail) error {
 	p.warnOfCopies(tn, copies)
 	p.table.locked(func() {
 		f := tn.file
 		f.gapped, f.trail, f.shrankAfter = f.run == tn.run, copies, time.Time{}
 	})
 	p.events.Gap(sdk.Gap{Stream: tn.name, Run: tn.run, Wanted: p.out.next(), Cause: sdk.GapBegunAnew, Reason: "file " + tn.path + " was cut and written again"})
+	return nil
+}
+
+// afterCopy calls leave once the copy is read. A turn that is interrupted must not leave
+// the stream: its next run has yet to read the rest.
+func (p *pass) afterCopy(ctx context.Context, tn *turn, leave func(context.Context, *turn, *trail) error) error {
+	copies := p.readCopy(ctx, tn)
+	if ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	return leave(ctx, tn, copies)
 }
 
 // readCopy delivers the rest of a file that was cut from the copy that rotation

@@ -79,12 +79,11 @@ func (p *pass) turn(ctx context.Context, tn *turn) (more bool, err error) {
 	}
 	switch cut := errors.Is(err, errCut) || errors.Is(err, content.ErrShort); {
 	case errors.Is(err, fs.ErrNotExist), errors.Is(err, errReplaced):
-		return false, p.stray(ctx, tn, p.readCopy(ctx, tn))
+		return false, p.afterCopy(ctx, tn, p.stray)
 	case cut && tn.copy != "":
 		return false, p.passCopy(ctx, tn)
 	case cut:
-		p.beginAnew(tn, p.readCopy(ctx, tn))
-		return false, nil
+		return false, p.afterCopy(ctx, tn, p.beginAnew)
 	}
 	return more, err
 }
