@@ -51,14 +51,17 @@ func (p patience) exhausted(lasted, limit time.Duration, times int) (after strin
 	return "", p == never
 }
 
-// refusedTopics are those whose fetches are refused, and why. Unlike a wait,
-// such a topic makes the host unready: the pipeline is on its way to a halt.
+// passingFailure is how long fetches may fail in the ordinary course, as when a leader changes.
+const passingFailure = 2 * time.Second
+
+// refusedTopics are those whose fetches are refused or keep failing, and why. Unlike a
+// wait, such a topic makes the host unready.
 func (r *reader) refusedTopics() map[string]string {
 	r.waits.mu.Lock()
 	defer r.waits.mu.Unlock()
 	why := make(map[string]string)
 	for s, w := range r.waits.all {
-		if s.kind == waitFetch && w.limit > 0 {
+		if s.kind == waitFetch && (w.limit > 0 || w.seen.Sub(w.since) >= passingFailure) {
 			why[s.of.topic] = max(why[s.of.topic], w.reason) // the same one each time
 		}
 	}

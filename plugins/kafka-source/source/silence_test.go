@@ -81,6 +81,28 @@ func TestOneBrokerIsSilent(t *testing.T) {
 	h.until("word that the topic is there again", func() bool { return last("t").Presence == sdk.TopicThere })
 }
 
+// A broker at its connection limit still answers on the connections that it has.
+func TestABrokerThatDropsOnlyFetchesIsTold(t *testing.T) {
+	t.Parallel()
+	b := newBroker(t)
+	var full atomic.Bool
+	b.ControlKey(int16(kmsg.Fetch), func(kmsg.Request) (kmsg.Response, error, bool) {
+		b.KeepControl()
+		return nil, errors.New("hang up"), full.Load()
+	})
+	b.create(1, "t", nil)
+	b.fill("t", 0, 0, 5)
+	h := newHost(t).open(b.settings("g", "t"))
+	h.untilRows(5)
+	last := func() sdk.Topic { return h.topics[len(h.topics)-1][0] }
+	full.Store(true)
+	h.until("word of the fetches", func() bool {
+		return len(h.topics) > 0 && last().Presence == sdk.TopicPending && strings.Contains(last().Reason, "fetch t/0")
+	})
+	full.Store(false)
+	h.until("word that the topic is there again", func() bool { return last().Presence == sdk.TopicThere })
+}
+
 // endsWithout answers that all partitions end at 5, but for one that has no
 // answer.
 func endsWithout(req *kmsg.ListOffsetsRequest, lacks partition) kmsg.Response {
