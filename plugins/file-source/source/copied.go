@@ -16,7 +16,7 @@ import (
 // addOriginals finds the streams that a lineage's rotations continue if they are copies.
 // Of copies that begin alike, only the newest can.
 func (s *scanner) addOriginals(l *lineage, newestFirst []rotation) {
-	if len(newestFirst) == 0 {
+	if len(newestFirst) == 0 || s.set.byName() {
 		return
 	}
 	live, err := originAt(s.root.join(l.name))

@@ -16,28 +16,29 @@ import (
 
 // rotatedLog is a.log under logrotate, and every line that was written to it.
 type rotatedLog struct {
-	t       *testing.T
-	h       *host
-	dir     string
-	old     string // rotated_dir, if relative
-	lines   []string
-	rotated int
-	running bool
+	t        *testing.T
+	h        *host
+	dir      string
+	old      string // rotated_dir, if relative
+	settings string
+	lines    []string
+	rotated  int
+	running  bool
 }
 
 // play takes steps by their letters: a line is Written, the log is Renamed or
-// Copied and truncated, and twg is started (+) or stopped (-). X replaces the log, and
-// L is a late line for the oldest rotation.
+// Copied and truncated, and twg is started (+) or stopped (-). X replaces the log,
+// L is a late line for the oldest rotation, and M a new Mount.
 func (l *rotatedLog) play(steps string) {
 	for _, step := range steps {
-		map[rune]func(){'W': l.write, 'R': l.rename, 'C': l.copyTruncate, '+': l.start, '-': l.stop, 'X': l.replace, 'L': l.writeLate}[step]()
+		map[rune]func(){'W': l.write, 'R': l.rename, 'C': l.copyTruncate, '+': l.start, '-': l.stop, 'X': l.replace, 'L': l.writeLate, 'M': l.remount}[step]()
 		if l.running {
 			l.h.has(l.lines...)
 		}
 	}
 }
 
-func (l *rotatedLog) start() { l.h.open(l.dir, rotatedInto(l.old)); l.running = true }
+func (l *rotatedLog) start() { l.h.open(l.dir, rotatedInto(l.old)+l.settings); l.running = true }
 func (l *rotatedLog) stop()  { l.h.close(); l.running = false }
 
 func (l *rotatedLog) rotation(n int) string { return filepath.Join(l.old, fmt.Sprint("a.log.", n)) }

@@ -99,7 +99,7 @@ func (p *pass) discard(tn *turn) {
 // isInPlace is false for a file that was renamed or deleted, not cut.
 func (p *pass) isInPlace(tn *turn) bool {
 	info, err := os.Stat(tn.path)
-	return err == nil && seenAs(info).inode == p.table.snapshot(tn.file).known.inode
+	return err == nil && p.set.sameFile(seenAs(info), p.table.snapshot(tn.file).known)
 }
 
 // copiesSince are the rotations that cuts may have left since a file was last itself.

@@ -48,7 +48,7 @@ func (s *scanner) pinnedAs(p *place, complete bool) string {
 		return ""
 	}
 	defer in.Close()
-	incarnation, _ := incarnationOf(in, s.layout.headLines(), complete)
+	incarnation, _ := s.layout.incarnationOf(in, p.name, complete)
 	return incarnation
 }
 

@@ -14,7 +14,7 @@ import (
 const recheckRate = 1 << 20
 
 func (s *Settings) comparesAll() bool {
-	return s.Compare == "all" || s.Compare == "time" || s.Compare == "auto" && (s.Format == "csv" || s.Format == "ndjson" && !s.Follow)
+	return s.Compare == "all" || s.Compare == "time" || s.Compare == "auto" && (s.byName() || s.Format == "csv" || s.Format == "ndjson" && !s.Follow)
 }
 
 // unedited makes sure of that checksum, and has the turn continue it.

@@ -38,15 +38,15 @@ func (s seen) sameAs(o seen) bool {
 // The device is not part of it: its number can be another one after a reboot,
 // and two files at one path do not differ in it alone. Empty: the file does not
 // have its first lines yet; complete says that it will not get more.
-func incarnationOf(in *content.Reader, lines int, complete bool) (string, error) {
-	head, whole, err := readHead(in, lines)
+func (l *layout) incarnationOf(in *content.Reader, name string, complete bool) (string, error) {
+	head, whole, err := readHead(in, l.headLines())
 	if cut := errors.Is(err, content.ErrCut); err != nil && !cut || cut && complete && len(head) == 0 {
 		return "", err
 	}
 	if !whole && !(complete && len(head) > 0) {
 		return "", nil
 	}
-	own, err := originOf(in.File())
+	own, err := l.set.originOf(in.File(), name)
 	if err != nil {
 		return "", err
 	}

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"time"
 	"unicode/utf8"
 
 	"github.com/twg-io/twg/plugins/file-source/content"
@@ -14,7 +15,7 @@ import (
 
 // identify finds out which file lies at a place.
 func (s *scanner) identify(name string, p *place) error {
-	p.tries, p.identified = p.tries+1, p.seen.mtime
+	p.tries, p.identified, p.renewed = p.tries+1, p.seen.mtime, time.Now()
 	if p.trail != nil {
 		s.recut = append(s.recut, p)
 	}
@@ -73,7 +74,7 @@ func (s *scanner) incarnation(path, name string, p *place) (string, error) {
 		return "", err
 	}
 	defer s.pins.pin(p, f)
-	if info, err := f.Stat(); err == nil && s.set.Follow && seenAs(info).inode != p.seen.inode {
+	if info, err := f.Stat(); err == nil && s.set.Follow && !s.set.sameFile(seenAs(info), p.seen) {
 		return "", fs.ErrNotExist // it was replaced just now: the next look sees that
 	}
 	in, err := content.Borrow(f, name)
@@ -82,7 +83,7 @@ func (s *scanner) incarnation(path, name string, p *place) (string, error) {
 	}
 	defer in.Close()
 	complete := s.quiet(p.since) && (!s.set.Follow || s.set.LastLine == "deliver" || in.Compressed())
-	incarnation, err := incarnationOf(in, s.layout.headLines(), complete)
+	incarnation, err := s.layout.incarnationOf(in, name, complete)
 	if err == nil && incarnation == "" && s.waitsForEnd(in) {
 		p.held = s.heldOf(in, p.seen.size)
 	}
@@ -132,7 +133,7 @@ func (s *scanner) left(name string, f *file) {
 	s.seek(name, f)
 }
 
-// seek finds a file by its inode, or gives it up.
+// seek finds a file under another name, or gives it up.
 func (s *scanner) seek(name string, f *file) (unread bool) {
 	if path, now, ok := s.find(f); ok {
 		s.table.elsewhere(f, path, now)
@@ -155,6 +156,9 @@ func (s *scanner) lose(name string, f *file) (unread bool) {
 
 // find looks for a file under another name, wherever rotation may have put it.
 func (s *scanner) find(f *file) (path string, now seen, ok bool) {
+	if s.set.byName() {
+		return s.findByContent(f)
+	}
 	for _, dir := range s.rotationDirs(f.path) {
 		if path, now, ok = s.findIn(dir, f); ok {
 			break
@@ -187,7 +191,7 @@ func (s *scanner) holds(path string, f *file) bool {
 		return !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, content.ErrForeign) // who reads it says what is wrong
 	}
 	defer in.Close()
-	incarnation, err := incarnationOf(in, s.layout.headLines(), true)
+	incarnation, err := s.layout.incarnationOf(in, f.as, true)
 	if errors.Is(err, content.ErrCorrupt) || errors.Is(err, content.ErrCut) {
 		return false // it is compressed with something else, or not
 	}

@@ -25,6 +25,7 @@ type reader struct {
 	quantum  int64
 
 	openFile func(path string) (*os.File, error)
+	isFUSE   func(path string) bool
 	troubles troubles
 
 	rotatedDirErrors sync.Map // the errnos that were logged
@@ -40,7 +41,7 @@ func (s *Source) open(set *Settings, log *slog.Logger, ev sdk.Events) *reader {
 	ctx, cancel := context.WithCancel(context.Background())
 	r := &reader{
 		set: set, log: log, events: ev, limits: ev.Limits(), table: newTable(ev.Limits().Wants), root: newRoot(set, s.readDir),
-		dirs: newDirCache(set, s.readDir), mostHeld: s.mostHeld, quantum: s.quantum, openFile: s.openFile,
+		dirs: newDirCache(set, s.readDir), mostHeld: s.mostHeld, quantum: s.quantum, openFile: s.openFile, isFUSE: s.isFUSE,
 		lookAgain: make(chan struct{}, 1), cancel: cancel,
 	}
 	var readers sync.WaitGroup

@@ -105,10 +105,10 @@ const recentRotations = 32
 func (s *scanner) resumeRotated() {
 	dirs := newSurvey()
 	for _, p := range s.places {
-		if p.resumed {
+		if p.resumed && !s.isDueForReview(p) {
 			continue
 		}
-		p.resumed = true
+		p.resumed, p.reviewed = true, time.Now()
 		var l *lineage
 		s.steadily(p, dirs, func(all []rotation) { l = s.lineageOf(p, all) })
 		if len(l.past) > 0 {
@@ -171,7 +171,11 @@ func (s *scanner) rotatedFile(l *lineage, old rotation) *file {
 // rotationAs is a rotation as the file that it was under its log's name.
 func (s *scanner) rotationAs(name string, old rotation) *file {
 	id := s.stream(name, s.rotatedAs(name, old))
-	return &file{stream: id, state: resting, as: name, path: old.path, seen: old.seen, known: old.seen, since: time.Now(), last: true}
+	f := &file{stream: id, state: resting, as: name, path: old.path, seen: old.seen, known: old.seen, since: time.Now(), last: true}
+	if s.set.byName() {
+		f.copy = id.Incarnation // for all that is known
+	}
+	return f
 }
 
 // rotatedAs is the incarnation that a rotation had under its old name; empty if unknown.
@@ -184,6 +188,6 @@ func (s *scanner) rotatedAs(name string, old rotation) string {
 		return "" // the settings do not ask for this file, so it is no bad one
 	}
 	defer in.Close()
-	incarnation, _ := incarnationOf(in, s.layout.headLines(), true)
+	incarnation, _ := s.layout.incarnationOf(in, name, true)
 	return incarnation
 }

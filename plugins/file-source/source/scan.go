@@ -22,7 +22,8 @@ type scanner struct {
 	// inodes are the files of the directories that something has left, by
 	// directory; of one look.
 	inodes map[string]map[uint64]string
-	count  int // of the files that this look has found
+	listed listings // likewise
+	count  int      // of the files that this look has found
 	// shut are the directories that may not be read, with the last look that
 	// found them so.
 	shut map[string]int
@@ -42,6 +43,7 @@ type scanner struct {
 	// unfinished: this look has met a passing error. settled: there was one that
 	// has not.
 	unfinished, settled bool
+	mountChecked        bool
 }
 
 // place is a name with a file at it.
@@ -60,6 +62,8 @@ type place struct {
 	warned bool       // that the pattern matches its rotations
 	// resumed: the rotations of this name were looked for.
 	resumed bool
+	// reviewed is when that was last done, and renewed when the name last got another content.
+	reviewed, renewed time.Time
 	// identified is its file's modification time when that was identified.
 	identified time.Time
 	// trail is kept from a cut until the next content is identified.
@@ -70,7 +74,7 @@ type place struct {
 // Its pins outlast the readers that use them.
 func (r *reader) scan(ctx context.Context, mostPins int, readers *sync.WaitGroup) {
 	s := &scanner{reader: r, layout: newLayout(r.set), places: map[string]*place{}, shut: map[string]int{}, odd: map[string]int{}}
-	if r.set.Follow {
+	if r.set.Follow && !r.set.byName() {
 		s.pins = pins{most: mostPins, inPlace: map[*place]struct{}{}}
 	}
 	defer s.pins.close()
@@ -131,16 +135,17 @@ func (s *scanner) once(ctx context.Context) error {
 	}
 	s.began = time.Now()
 	s.dirs.expire()
-	s.inodes = map[string]map[uint64]string{}
+	s.forgetListings()
 	s.count, s.unfinished, s.oddity = 0, false, nil
 	if err := s.list(ctx); err != nil {
 		return err
 	}
+	s.warnOfInodes()
 	s.warnOfRepeats()
 	s.followTrails()
 	s.followDeparted()
 	s.bridge()
-	s.inodes = map[string]map[uint64]string{} // they were lost after what was seen
+	s.forgetListings() // they were lost after what was seen
 	s.seekLost()
 	s.table.recheck(time.Now(), s.set.QuietAfter)
 	if s.unfinished {
@@ -154,6 +159,8 @@ func (s *scanner) once(ctx context.Context) error {
 	s.table.looked()
 	return nil
 }
+
+func (s *scanner) forgetListings() { s.inodes, s.listed = map[string]map[uint64]string{}, listings{} }
 
 // list walks the directory. One that has gone after the start is an empty one, so
 // that the files that it held are read to their end.

@@ -37,7 +37,7 @@ func (s *scanner) see(name string, now seen) error {
 // placeOf returns the place of a name: a new one if another file has it now.
 func (s *scanner) placeOf(name string, now seen) *place {
 	old := s.places[name]
-	if old != nil && old.seen.inode == now.inode {
+	if old != nil && s.set.sameFile(old.seen, now) {
 		return old
 	}
 	p := &place{name: name}
@@ -64,7 +64,7 @@ func (s *scanner) rewritten(p *place) {
 
 // repin keeps a file open that is being written to.
 func (s *scanner) repin(p *place) {
-	if p.pin != nil {
+	if p.pin != nil || s.pins.most <= 0 {
 		return
 	}
 	if f, err := s.openFile(s.root.join(p.name)); err == nil { // else its reader says why

@@ -151,7 +151,7 @@ func (p *pass) recognize(ctx context.Context, in *content.Reader, tn *turn) (int
 	if err != nil {
 		return 0, notReadable(tn.path, tn.from, err)
 	}
-	incarnation, err := incarnationOf(in, p.layout.headLines(), true)
+	incarnation, err := p.layout.incarnationOf(in, tn.file.as, true)
 	switch {
 	case errors.Is(err, content.ErrCorrupt), errors.Is(err, content.ErrCut):
 		// Its first lines could be read before. The inode of a file that was removed

@@ -15,6 +15,7 @@ type Settings struct {
 	Pattern string `twg:"pattern" default:"*" validate:"min=1" doc:"which files to read under the directory, like *.log or 2026/**/*.csv.gz; * and ? stop at a slash, ** does not"`
 	Topic   string `twg:"topic" doc:"one topic for all files instead of their paths, so that a renamed file remains the same stream"`
 
+	Identity   string `twg:"identity" default:"auto" validate:"oneof=auto|inode|name" doc:"what tells files apart, besides their first line. name: their path, for mounts whose inodes change; auto: inode, with a warning on a FUSE mount"`
 	RotatedDir string `twg:"rotated_dir" doc:"where rotation moves old logs, like logrotate's olddir: absolute, or relative to each log's directory"`
 
 	Format    string `twg:"format" default:"text" validate:"oneof=text|ndjson|csv" doc:"text: each line is a record; ndjson: each line that is not blank; csv: CSV records, which may contain quoted line breaks"`
@@ -29,7 +30,7 @@ type Settings struct {
 	Follow       bool          `twg:"follow" default:"true" doc:"keep reading new lines and files; false: read the existing content once"`
 	PollInterval time.Duration `twg:"poll_interval" default:"1s" validate:"min=10ms,max=1h" doc:"how often to scan for new data; stretched up to 20 times if a scan takes over a tenth of the interval"`
 	Timestamp    string        `twg:"timestamp" default:"none" validate:"oneof=none|modified" doc:"none: records have no timestamp; modified: the time at which their file was last written to, as found when they are read"`
-	Compare      string        `twg:"compare" default:"auto" validate:"oneof=auto|ends|all|time" doc:"how to tell that a file was overwritten. ends: by its first line and the last KiB read; all: by a checksum of all that was read; time: also by its modification time; auto: all for csv, and for ndjson that is not followed"`
+	Compare      string        `twg:"compare" default:"auto" validate:"oneof=auto|ends|all|time" doc:"how to tell that a file was overwritten. ends: by its first line and the last KiB read; all: by a checksum of all that was read; time: also by its modification time; auto: all for csv, for ndjson that is not followed, and for files known by name"`
 	LastLine     string        `twg:"last_line" default:"hold" validate:"oneof=hold|deliver" doc:"a last line without a newline, while following. hold: it waits for its newline; deliver: it is a record once the file has not changed for quiet_after"`
 	QuietAfter   time.Duration `twg:"quiet_after" default:"1m" validate:"min=10ms" doc:"how long a file must be unchanged before it counts as finished"`
 	OnBadFile    string        `twg:"on_bad_file" default:"fail" validate:"oneof=fail|skip" doc:"what to do with a damaged or unreadable file. fail: halt the pipeline; skip: log an error and ignore the file until it changes"`

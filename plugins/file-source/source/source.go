@@ -31,12 +31,13 @@ type Source struct {
 	quantum  int64
 	openFile func(path string) (*os.File, error)
 	readDir  readDir
+	isFUSE   func(path string) bool
 }
 
 // New returns a source that logs to log; nil: to what is the default logger
 // when it is opened.
 func New(log *slog.Logger) *Source {
-	return &Source{log: log, mostHeld: maxHeld, mostPins: pinBudget(), quantum: quantum, openFile: content.OpenFile, readDir: os.ReadDir}
+	return &Source{log: log, mostHeld: maxHeld, mostPins: pinBudget(), quantum: quantum, openFile: content.OpenFile, readDir: os.ReadDir, isFUSE: isFUSE}
 }
 
 // Describe implements sdk.Plugin.

@@ -69,6 +69,9 @@ func beginsWith(path string, c rotation) bool {
 
 // fileIn is nil unless c is a plain file that was made after the log, and so never was the log.
 func (s *scanner) fileIn(p *place, c rotation) *file {
+	if s.set.byName() {
+		return s.formerContent(p.name, c)
+	}
 	log, logErr := originAt(s.root.join(p.name))
 	own, ownErr := originAt(c.path)
 	asItself := s.stream(p.name, s.rotatedAs(p.name, c))

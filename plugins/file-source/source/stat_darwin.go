@@ -14,3 +14,5 @@ func originOf(f *os.File) (origin, error) {
 	}
 	return origin{st.Ino, max(0, st.Btim.Nano())}, nil
 }
+
+func isFUSE(string) bool { return false }

@@ -17,3 +17,8 @@ func originOf(f *os.File) (origin, error) {
 	}
 	return origin{st.Ino, st.Btime.Sec*1e9 + int64(st.Btime.Nsec)}, nil
 }
+
+func isFUSE(path string) bool {
+	var st unix.Statfs_t
+	return unix.Statfs(path, &st) == nil && st.Type == unix.FUSE_SUPER_MAGIC
+}

@@ -1,0 +1,65 @@
+package source
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"os"
+	"time"
+
+	"github.com/twg-io/twg/plugins/file-source/content"
+)
+
+// sshfs and its kind number files anew at each mount. With identity = "name", a name stands
+// in for the inode: a replaced file counts as overwritten, and a renamed log as its copy.
+
+func (s *Settings) byName() bool { return s.Identity == "name" }
+
+// sameFile reports whether two sightings at one name are of one file.
+func (s *Settings) sameFile(a, b seen) bool { return s.byName() || a.inode == b.inode }
+
+// originOf is that of a file which is read under name. Sinks store it.
+func (s *Settings) originOf(f *os.File, name string) (origin, error) {
+	if !s.byName() {
+		return originOf(f)
+	}
+	sum := sha256.Sum256([]byte(name))
+	return origin{inode: binary.BigEndian.Uint64(sum[:])}, nil
+}
+
+// findByContent looks among a log's rotations for the one that continues f.
+func (s *scanner) findByContent(f *file) (path string, now seen, ok bool) {
+	all := s.rotationsOf(s.root.join(f.as), s.listed)
+	for _, c := range all[:min(len(all), recentRotations)] {
+		if !content.Compressed(c.path) && s.holds(c.path, f) && fits(c.path, s.table.snapshot(f).witness) {
+			s.table.locked(func() { f.cut, f.shrankAfter = false, time.Time{} }) // what shrank was its successor
+			return c.path, c.seen, true
+		}
+	}
+	return "", seen{}, false
+}
+
+// formerContent is the stream that a log was when it held c; nil if c cannot be resumed.
+func (s *scanner) formerContent(log string, c rotation) *file {
+	incarnation := s.rotatedAs(log, c)
+	if incarnation == "" {
+		return nil
+	}
+	return restOf(s.stream(log, incarnation), log, c, incarnation)
+}
+
+// isDueForReview has a log's rotations resumed again once they should be quiet. They are
+// not kept open, and a mount's cache may have hidden them or their last lines.
+func (s *scanner) isDueForReview(p *place) bool {
+	return s.set.byName() && s.quiet(p.reviewed) && p.reviewed.Sub(p.renewed) < s.set.QuietAfter
+}
+
+// warnOfInodes looks once, when there are files: until then the mount may be missing.
+func (s *scanner) warnOfInodes() {
+	if s.set.Identity != "auto" || s.mountChecked || s.count == 0 {
+		return
+	}
+	if s.mountChecked = true; s.isFUSE(s.root.dir) {
+		s.log.Warn(`this is a FUSE mount, whose inode numbers may change, so that files are read again or mistaken for each other; `+
+			`set identity = "name", which reads them again once, or "inode" if ls -i shows the same after a remount`, "path", s.set.Path)
+	}
+}
