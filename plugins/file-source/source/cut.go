@@ -47,7 +47,7 @@ func (p *pass) beginAnew(_ context.Context, tn *turn, copies *trail) error {
 	p.warnOfCopies(tn, copies)
 	p.table.locked(func() {
 		f := tn.file
-		f.gapped, f.trail, f.shrankAfter = f.run == tn.run, copies, time.Time{}
+		f.gapped, f.trail, f.shrankAfter, f.hole = f.run == tn.run, copies, time.Time{}, hole{}
 	})
 	p.events.Gap(sdk.Gap{Stream: tn.name, Run: tn.run, Wanted: p.out.next(), Cause: sdk.GapBegunAnew, Reason: "file " + tn.path + " was cut and written again"})
 	return nil

@@ -62,10 +62,18 @@ func (p *pass) damage(err error) error {
 
 // more reads on, with credit.
 func (p *pass) more(ctx context.Context) error {
+	if p.atHole {
+		return errHole
+	}
 	if _, err := p.events.WaitCredit(ctx); err != nil {
 		return err
 	}
-	switch err := p.fill(p.limits.MaxRecordBytes); {
+	had := len(p.bytes())
+	err := p.fill(p.limits.MaxRecordBytes)
+	if err == nil {
+		err = p.endAtHole(ctx, len(p.bytes())-had)
+	}
+	switch {
 	case err == nil || err == io.EOF:
 		return err
 	case errors.Is(err, errTooLong):

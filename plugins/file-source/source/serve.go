@@ -106,6 +106,9 @@ func (p *pass) read(ctx context.Context, tn *turn) (more bool, err error) {
 	}
 	p.out.in, tn.plain = in, !in.Compressed()
 	more, err = p.recordsOf(ctx, in, tn)
+	if errors.Is(err, errHole) {
+		err = p.pauseAtHole(ctx, tn)
+	}
 	if err != nil && ctx.Err() == nil && in.Rewritten() {
 		return false, errReplaced
 	}

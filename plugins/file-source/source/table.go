@@ -63,6 +63,7 @@ type file struct {
 	trail *trail
 	// lastCopy is set once a turn has found another content in its place: the copy that was read, if any.
 	lastCopy *rotation
+	hole     hole
 	// placeholder: it stands for a file with nothing to read, and its stream ends at once.
 	placeholder bool
 
