@@ -95,6 +95,7 @@ func logsOf(name string) (logs []string) {
 // warnOfRepeats says, once for each log, that the pattern matches its rotations.
 func (s *scanner) warnOfRepeats() {
 	for _, name := range s.added {
+		s.warnOfLink(name)
 		if s.set.Topic != "" && strings.HasSuffix(name, ".log") {
 			continue // renamed, and so the same stream
 		}

@@ -15,6 +15,10 @@ const waitFiles = "files"
 
 // unusable implements visitor.
 func (s *scanner) unusable(name string, why error) error {
+	if errors.Is(why, errDangling) { // usual for a moment in each rotation
+		s.dangling = "; " + why.Error()
+		return nil
+	}
 	if _, passes := passingOf(why); passes && !s.set.Follow && !errors.Is(why, fs.ErrPermission) {
 		return why // there is no later look that would find the file
 	}
@@ -36,7 +40,7 @@ func (s *scanner) explainNothing() error {
 	case s.set.Follow:
 		sdk.Waiting(sdk.Wait{Key: waitFiles, Reason: s.whyNothing()})
 	case s.count == 0:
-		return sdk.Errorf(sdk.KindFatal, op, "none matches %q, and with follow = false none is waited for", s.set.Pattern)
+		return sdk.Errorf(sdk.KindFatal, op, "none matches %q, and with follow = false none is waited for%s", s.set.Pattern, s.dangling)
 	default:
 		// A host ends when its streams have ended, so it gets one without records.
 		s.log.Info("there is nothing to read: the files that match are empty or left out", "files", s.count)
@@ -53,7 +57,7 @@ func (s *scanner) whyNothing() string {
 	case s.oddity != nil:
 		return s.oddity.Error()
 	default:
-		return fmt.Sprintf("no file matches %q in %s", pattern, s.root.dir)
+		return fmt.Sprintf("no file matches %q in %s%s", pattern, s.root.dir, s.dangling)
 	}
 }
 

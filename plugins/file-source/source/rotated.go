@@ -2,7 +2,6 @@ package source
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -64,10 +63,10 @@ func (r rotation) number() int {
 
 // rotationsOf returns a file's rotations, the one written last first. It leaves out
 // those that the pattern matches: they are read anyway.
-func (r *reader) rotationsOf(path string, dirs lister) (found []rotation) {
-	path = filepath.Clean(behindLink(path))
+func (r *reader) rotationsOf(name string, dirs lister) (found []rotation) {
+	path := filepath.Clean(behindLink(name))
 	for _, dir := range r.rotationDirs(path) {
-		found = append(found, dirs.named(dir, filepath.Base(path))...)
+		found = slices.Concat(found, dirs.named(dir, filepath.Base(path)), formerTargets(name, path, dir, dirs))
 	}
 	found = slices.DeleteFunc(found, func(o rotation) bool { return o.path == path || r.root.matches(o.path) })
 	slices.SortStableFunc(found, newerFirst)
@@ -84,16 +83,6 @@ func newerFirst(a, b rotation) int {
 		return 1
 	}
 	return 0
-}
-
-// behindLink is where a symbolic link leads; of anything else, its path.
-func behindLink(path string) string {
-	if _, err := os.Readlink(path); err == nil {
-		if target, err := filepath.EvalSymlinks(path); err == nil {
-			return target
-		}
-	}
-	return path
 }
 
 // recentRotations bounds the rotations of a file that a start asks the sink about.

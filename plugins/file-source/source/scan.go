@@ -33,7 +33,9 @@ type scanner struct {
 	// wrong with one of them.
 	odd    map[string]int
 	oddity error
-	pins   pins
+	// dangling ends a message with a matching link that leads nowhere, if there is one.
+	dangling string
+	pins     pins
 	// recut are the places whose trails this look is to follow.
 	recut []*place
 	// added are the names at which this look has found a new stream.
@@ -136,7 +138,7 @@ func (s *scanner) once(ctx context.Context) error {
 	s.began = time.Now()
 	s.dirs.expire()
 	s.forgetListings()
-	s.count, s.unfinished, s.oddity = 0, false, nil
+	s.count, s.unfinished, s.oddity, s.dangling = 0, false, nil, ""
 	if err := s.list(ctx); err != nil {
 		return err
 	}

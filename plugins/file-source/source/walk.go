@@ -93,8 +93,10 @@ func (r root) walkDir(ctx context.Context, dir string, v visitor) error {
 func (r root) visit(name string, v visitor) error {
 	info, err := os.Stat(r.join(name))
 	switch {
-	case errors.Is(err, fs.ErrNotExist), err == nil && info.IsDir():
-		return nil // it has just gone, or a link leads to no file
+	case errors.Is(err, fs.ErrNotExist):
+		return r.visitMissing(name, v)
+	case err == nil && info.IsDir():
+		return nil
 	case err != nil:
 		return v.unusable(name, err)
 	case !info.Mode().IsRegular():
