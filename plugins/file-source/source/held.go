@@ -85,7 +85,7 @@ func (s *scanner) tellNothing() {
 	case s.toldNothing.IsZero():
 		s.toldNothing = time.Now()
 		reason := "there is no record yet, and " + s.places[name].held.reason(s.root.join(name))
-		s.events.Topics([]sdk.Topic{{Name: s.stream(name, "").Topic, Presence: sdk.TopicAbsent, Reason: reason}})
+		s.notify(noRecord, sdk.Topic{Name: s.stream(name, "").Topic, Presence: sdk.TopicAbsent, Reason: reason})
 	case time.Since(s.toldNothing) >= endsWithin:
 		s.table.locked(s.table.all)
 		s.takeBack()
@@ -95,7 +95,7 @@ func (s *scanner) tellNothing() {
 func (s *scanner) takeBack() {
 	if !s.toldNothing.IsZero() {
 		s.toldNothing = time.Time{}
-		s.events.Topics(nil)
+		s.notify(noRecord, sdk.Topic{})
 	}
 }
 

@@ -109,6 +109,6 @@ func (r *reader) settle(ctx context.Context, tn *turn, cause error) {
 		return
 	}
 	// Without the stream the host might think that it has caught up.
-	r.events.Topics([]sdk.Topic{{Name: tn.name.Topic, Presence: sdk.TopicPending, Reason: "it cannot be read to its end"}})
+	r.notify(halting, sdk.Topic{Name: tn.name.Topic, Presence: sdk.TopicPending, Reason: "it cannot be read to its end"})
 	_ = r.events.Revoking(ctx, []uint64{tn.run}, time.Now().Add(settleTime)) // the cause is what matters
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// reader is an open source. Its goroutines, all ended by Close: scan, announce
+// reader is an open source. Its goroutines, all ended by Close: scan, watch, announce
 // and one serve a file that is read at a time.
 type reader struct {
 	set     *Settings
@@ -27,6 +27,8 @@ type reader struct {
 	openFile func(path string) (*os.File, error)
 	isFUSE   func(path string) bool
 	troubles troubles
+	pulse    pulse
+	notices  notices
 
 	rotatedDirErrors sync.Map // the errnos that were logged
 
@@ -40,15 +42,17 @@ type reader struct {
 func (s *Source) open(set *Settings, log *slog.Logger, ev sdk.Events) *reader {
 	ctx, cancel := context.WithCancel(context.Background())
 	r := &reader{
-		set: set, log: log, events: ev, limits: ev.Limits(), table: newTable(ev.Limits().Wants), root: newRoot(set, s.readDir),
+		set: set, log: log, events: ev, limits: ev.Limits(), table: newTable(ev.Limits().Wants),
 		dirs: newDirCache(set, s.readDir), mostHeld: s.mostHeld, quantum: s.quantum, openFile: s.openFile, isFUSE: s.isFUSE,
 		lookAgain: make(chan struct{}, 1), cancel: cancel,
 	}
+	r.root = newRoot(set, func(dir string) ([]os.DirEntry, error) { r.pulse.beat(); return s.readDir(dir) })
 	var readers sync.WaitGroup
 	for range set.Readers {
 		readers.Go(func() { r.serve(ctx) })
 	}
 	r.wg.Go(func() { r.scan(ctx, s.mostPins, &readers) })
+	r.wg.Go(func() { r.watch(ctx) })
 	r.wg.Go(func() { r.announce(ctx) })
 	return r
 }

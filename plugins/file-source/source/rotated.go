@@ -64,6 +64,7 @@ func (r rotation) number() int {
 // rotationsOf returns a file's rotations, the one written last first. It leaves out
 // those that the pattern matches: they are read anyway.
 func (r *reader) rotationsOf(name string, dirs lister) (found []rotation) {
+	r.pulse.beat()
 	path := filepath.Clean(behindLink(name))
 	for _, dir := range r.rotationDirs(path) {
 		found = slices.Concat(found, dirs.named(dir, filepath.Base(path)), formerTargets(name, path, dir, dirs))

@@ -130,6 +130,9 @@ func (r *reader) pause(ctx context.Context, least, most time.Duration) bool {
 
 // once takes one look.
 func (s *scanner) once(ctx context.Context) error {
+	s.pulse.beat()
+	s.pulse.looking.Store(true)
+	defer s.pulse.looking.Store(false)
 	defer func() { s.table.traced(s.untraced()) }()
 	s.look++
 	if !s.unfinished {
@@ -169,10 +172,13 @@ func (s *scanner) forgetListings() { s.inodes, s.listed = map[string]map[uint64]
 func (s *scanner) list(ctx context.Context) error {
 	s.table.list(true)
 	defer s.table.list(false)
-	switch err := s.bear(s, s.root.walk(ctx, s)); {
+	cause := s.root.walk(ctx, s)
+	switch err := s.bear(s, cause); {
 	case errors.Is(err, errLater):
+		s.pulse.listing.Store(&cause)
 		s.unfinished = true
 	case err == nil, s.settled && errors.Is(err, fs.ErrNotExist):
+		s.pulse.listing.Store(nil)
 		s.forget()
 	default:
 		return err
@@ -182,6 +188,7 @@ func (s *scanner) list(ctx context.Context) error {
 
 // found implements visitor.
 func (s *scanner) found(name string, now seen) error {
+	s.pulse.beat()
 	if s.count++; s.count > s.set.MaxFiles {
 		return sdk.Errorf(sdk.KindFatal, "list files of "+s.set.Path, "more than max_files = %d match; choose a narrower pattern, or raise it", s.set.MaxFiles)
 	}
