@@ -78,7 +78,7 @@ func launchOnce(ctx context.Context, f File, opt Options) (*Process, error) {
 	if err != nil {
 		return nil, &sdk.Error{Op: "launch plugin " + f.Path, Kind: sdk.KindRetryable, Scope: sdk.ScopePlugin, Err: err}
 	}
-	p := &Process{file: f, tail: &tail{}}
+	p := &Process{file: f, tail: &tail{}, log: opt.logger()}
 	p.client = goplugin.NewClient(p.config(program, sockets, opt))
 	ctx, cancel := context.WithTimeoutCause(ctx, opt.startTimeout(), fmt.Errorf("it did not answer within %v", opt.startTimeout()))
 	defer cancel()

@@ -2,6 +2,8 @@ package plugins
 
 import (
 	"context"
+	"log/slog"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -21,6 +23,8 @@ type Process struct {
 	tail       *tail
 	waits      waits
 	retiredFor atomic.Pointer[error] // why the supervisor killed it
+	log        *slog.Logger
+	ending     sync.Once
 }
 
 // Describe returns what the plugin said when it was launched.
@@ -76,20 +80,36 @@ func (p *Process) kill() {
 	}
 }
 
-// Kill ends the process now and waits for its end.
+// killWait is how long a killed process is waited for. One that is stuck in the kernel cannot die.
+const killWait = 500 * time.Millisecond
+
+// Kill ends the process now and waits for its end, at most for killWait.
 func (p *Process) Kill() {
 	p.kill()
-	p.client.Kill()
+	p.ending.Do(func() { p.cleanUp(killWait) })
 }
 
-// StopTimeout is how long a process has to end once it is asked to.
+// StopTimeout is the longest that Stop takes.
 const StopTimeout = 2 * time.Second
 
-// Stop asks the process to end and kills it when ctx ends, or after
+// Stop asks the process to end and kills it when ctx ends, or shortly before
 // StopTimeout. Its session must have been closed.
 func (p *Process) Stop(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, StopTimeout)
+	ctx, cancel := context.WithTimeout(ctx, StopTimeout-killWait)
 	defer cancel()
 	defer context.AfterFunc(ctx, p.kill)()
-	p.client.Kill()
+	p.ending.Do(func() { p.cleanUp(StopTimeout) })
+}
+
+// cleanUp asks the process to end and cleans up after it, in the background once patience is over.
+func (p *Process) cleanUp(patience time.Duration) {
+	done := make(chan struct{})
+	go func() { p.client.Kill(); close(done) }()
+	select {
+	case <-done:
+	case <-time.After(patience):
+		if p.child.Load() != nil && running(p) {
+			p.log.Warn("a plugin's process was killed but has not ended; it may be stuck on a disk or mount that does not answer", "plugin", p.file.Name, "pid", p.PID())
+		}
+	}
 }

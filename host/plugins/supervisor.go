@@ -97,7 +97,7 @@ func (s *Supervisor) awaitProcess(ctx context.Context) (*Process, error) {
 			return nil, st.last
 		case !st.rejected.IsZero():
 			return nil, st.rejection()
-		case st.proc != nil && running(st.proc):
+		case st.proc != nil && running(st.proc) && st.proc.retiredFor.Load() == nil:
 			return st.proc, nil
 		}
 		select {
@@ -128,7 +128,7 @@ func (s *Supervisor) Describe() sdk.Description { return s.desc }
 func (s *Supervisor) Capabilities() sdk.Capabilities { return s.caps }
 
 // Close stops the process and waits for it, also when it is being restarted.
-// A process that does not stop within two seconds is killed. Sessions must
+// A process that does not stop in time is killed: see Stop. Sessions must
 // have been closed: what is open is aborted.
 func (s *Supervisor) Close() {
 	s.stop(errStopped)
