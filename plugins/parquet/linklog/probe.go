@@ -2,6 +2,7 @@ package linklog
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"syscall"
 
@@ -29,12 +30,17 @@ func (l *Log[C]) probeLink(t *Temp) error {
 		return unsuitable("hard links", err)
 	}
 	removed := l.dir.Remove(second) // if that works so did the link, whatever it said
-	if errors.Is(removed, fs.ErrNotExist) {
-		return err
+	if !errors.Is(removed, fs.ErrNotExist) {
+		return removed
 	}
-	return removed
+	if errors.Is(err, syscall.EIO) { // rclone's answer, but also that of a passing fault
+		return fmt.Errorf("%w; if this lasts, its file system may have no hard links: %s", err, chooseLocal)
+	}
+	return err
 }
 
+const chooseLocal = "choose a directory on a local file system such as ext4 or XFS, not on FAT, exFAT or a mounted object store"
+
 func unsuitable(missing string, err error) error {
-	return sdk.Errorf(sdk.KindFatal, "", "its file system has no %s, which twg needs to commit a file safely (%w); choose a directory on a local file system such as ext4 or XFS, not on FAT, exFAT or a mounted object store", missing, err)
+	return sdk.Errorf(sdk.KindFatal, "", "its file system has no %s, which twg needs to commit a file safely (%w); %s", missing, err, chooseLocal)
 }

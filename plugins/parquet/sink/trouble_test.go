@@ -154,6 +154,7 @@ func TestUnsuitableFileSystemIsRefusedAtOnce(t *testing.T) {
 		{"create", syscall.ENOSYS, sdk.KindFatal, "no file locks"},
 		{"syncdir", syscall.EINVAL, sdk.KindFatal, "local file system"},
 		{"link", syscall.ENOSPC, sdk.KindRetryable, "free some space"},
+		{"link", syscall.EIO, sdk.KindRetryable, "mounted object store"}, // rclone
 	} {
 		m := disk.NewMem()
 		failing(m, c.op, c.code)
