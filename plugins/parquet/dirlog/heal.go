@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/twg-io/twg/plugins/parquet/disk"
 	"github.com/twg-io/twg/plugins/parquet/footer"
 	"github.com/twg-io/twg/plugins/parquet/parts"
 	"github.com/twg-io/twg/sdk"
@@ -38,7 +39,7 @@ func (l *Log) checkOwn(ctx context.Context, merged parts.Part, lacked []footer.S
 	path := filepath.Join(l.Path(), l.Folder().Name(merged))
 	return l.log.Current(ctx, func() error {
 		if merged.Last >= l.log.Checkpoint() {
-			return sdk.Errorf(sdk.KindFatal, "", "%s does not belong to the numbered files beside it; restore the whole directory from one backup, or move that file out and keep it: its rows come again only as far as the source or raw has them", path)
+			return sdk.Errorf(sdk.KindFatal, "", "%s%s does not belong to the numbered files beside it; restore the whole directory from one backup, or move that file out and keep it: its rows come again only as far as the source or raw has them", disk.Caveat(l.dir), path)
 		}
 		return l.checkElsewhere(ctx, path, lacked)
 	})
@@ -51,7 +52,7 @@ func (l *Log) checkElsewhere(ctx context.Context, merged string, lacked []footer
 	if err := l.listFiles(ctx); err != nil || !slices.ContainsFunc(lacked, l.lacksFile) {
 		return err
 	}
-	return sdk.Errorf(sdk.KindFatal, "", "%s lacks rows that only numbered files within its range have; move it out if it came from another directory, or else restore the later files that are missing", merged)
+	return sdk.Errorf(sdk.KindFatal, "", "%s%s lacks rows that only numbered files within its range have; move it out if it came from another directory, or else restore the later files that are missing", disk.Caveat(l.dir), merged)
 }
 
 func (l *Log) lacksFile(s footer.Span) bool {

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 
 	"github.com/twg-io/twg/internal/faultpoint"
+	"github.com/twg-io/twg/plugins/parquet/disk"
 )
 
 // link tries to make t, which is c, the next commit. false: another writer
@@ -27,12 +28,20 @@ func (l *Log[C]) link(t *Temp, c C) (bool, error) {
 	if err != nil {
 		if own, rerr := l.isThere(n, c); !own {
 			if errors.Is(rerr, fs.ErrNotExist) {
-				rerr = err
+				rerr = l.explainLink(err)
 			}
 			return false, rerr
 		}
 	}
 	return true, l.guard(n)
+}
+
+// explainLink is for a file that vanished, or a taken name that cannot be opened.
+func (l *Log[C]) explainLink(err error) error {
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrExist) {
+		return fmt.Errorf("%s%w", disk.Caveat(l.dir), err)
+	}
+	return err
 }
 
 // isThere reports whether commit n is c. Whatever link said, the file that is

@@ -139,8 +139,8 @@ func (l *Log[C]) damaged(n uint64, err error) error {
 }
 
 func (l *Log[C]) missing(n, newest uint64) error {
-	return sdk.Errorf(sdk.KindFatal, "", "commit %d (%s) is missing, the newest is %d, and no checkpoint lies between them; restore the file from a backup, %s",
-		n, l.name(n), newest, l.codec.Repair())
+	return sdk.Errorf(sdk.KindFatal, "", "%scommit %d (%s) is missing, the newest is %d, and no checkpoint lies between them; restore the file from a backup, %s",
+		disk.Caveat(l.dir), n, l.name(n), newest, l.codec.Repair())
 }
 
 // OpError names the operation and keeps the kind.

@@ -140,7 +140,7 @@ func (l *Log) checkNumbers(ctx context.Context, name string) error {
 }
 
 func errStranger(f parts.Folder, p parts.Part) error {
-	return sdk.Errorf(sdk.KindFatal, "", "%s does not come from the log in %s; %s", placedPart{p, f}.path(), logDir, startOver)
+	return sdk.Errorf(sdk.KindFatal, "", "%s%s does not come from the log in %s; %s", disk.Caveat(f.Dir), placedPart{p, f}.path(), logDir, startOver)
 }
 
 // ListRefused implements sdk.RefusedLister.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/twg-io/twg/plugins/parquet/disk"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -29,7 +30,7 @@ func (l *Log) checkTorn(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return ends{h, files, slices.DeleteFunc(holes, func(h hole) bool { return !h.atEnd })}.check()
+	return ends{h, files, slices.DeleteFunc(holes, func(h hole) bool { return !h.atEnd })}.check(disk.Caveat(l.root))
 }
 
 // ends is where the log and the folders end.
@@ -39,16 +40,16 @@ type ends struct {
 	missing []hole       // oldest first
 }
 
-func (e ends) check() error {
+func (e ends) check(caveat string) error {
 	if len(e.files) > 0 && e.files[0].Last > max(e.last, Header.Last) {
-		return sdk.Errorf(sdk.KindFatal, "", "%s does not come from the log in %s; %s", e.files[0].path(), logDir, e.advice())
+		return sdk.Errorf(sdk.KindFatal, "", "%s%s does not come from the log in %s; %s", caveat, e.files[0].path(), logDir, e.advice())
 	}
 	if len(e.missing) == 0 {
 		return nil
 	}
 	newest := e.missing[len(e.missing)-1]
-	return sdk.Errorf(sdk.KindFatal, "", "%s, one of its folder's newest files, is missing; %s. To go on without the missing rows, copy %s to that name",
-		newest.path(), e.advice(), newest.blank.path())
+	return sdk.Errorf(sdk.KindFatal, "", "%s%s, one of its folder's newest files, is missing; %s. To go on without the missing rows, copy %s to that name",
+		caveat, newest.path(), e.advice(), newest.blank.path())
 }
 
 // advice offers to go back to the last complete commit, where that is safe.
