@@ -48,7 +48,9 @@ func (s *starter) proveOwnership(ctx context.Context) error {
 
 // checkNotTakenOver makes sure, when no server assigns the streams, that no other
 // host has acquired ours. A reopened source, perhaps after this host was suspended,
-// must not take them back: the host that was started later wins.
+// must not take them back: the host that was started later wins. Streams that
+// are new to this host are acquired unchecked, so both hosts may halt. Probing the running
+// ones instead would take a store that has just fallen back for a takeover.
 func (s *starter) checkNotTakenOver(ctx context.Context, streams []sdk.Stream) error {
 	if !s.cfg.storeManaged() {
 		return nil
