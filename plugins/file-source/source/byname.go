@@ -53,6 +53,24 @@ func (s *scanner) isDueForReview(p *place) bool {
 	return s.set.byName() && s.quiet(p.reviewed) && p.reviewed.Sub(p.renewed) < s.set.QuietAfter
 }
 
+// noteReview asks for another one if the rotations have grown.
+func (p *place) noteReview(l *lineage) {
+	before := p.rotatedBytes
+	p.resumed, p.reviewed, p.rotatedBytes = true, time.Now(), 0
+	for _, a := range l.past {
+		p.rotatedBytes += a.size
+	}
+	if p.rotatedBytes != before {
+		p.renewed = p.reviewed
+	}
+}
+
+// isTakenUp reports whether a copy on a log's trail is read already, as a renamed file.
+func (s *scanner) isTakenUp(t *trail, c *file) bool {
+	isCopy := func(f *file) bool { return f != nil && f.stream == c.stream && f.path == c.path }
+	return s.set.byName() && (isCopy(t.of) || isCopy(s.table.of(c.stream)))
+}
+
 // warnOfInodes looks once, when there are files: until then the mount may be missing.
 func (s *scanner) warnOfInodes() {
 	if s.set.Identity != "auto" || s.mountChecked || s.count == 0 {

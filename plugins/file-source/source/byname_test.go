@@ -52,7 +52,9 @@ func TestByNameRotationsDuringAStallAreRead(t *testing.T) {
 			l.play("W+")
 			h.grant(0)
 			l.meanwhile(steps)
-			l.hasAllInSilence()
+			h.grant(1 << 40)
+			h.has(l.lines...) // in any order, as the manual says
+			l.play("-+")
 		})
 	}
 }
@@ -69,6 +71,47 @@ func TestByNameWhatARotationShowsLateIsRead(t *testing.T) {
 		move(t, dir, "hidden", "a.log.1")
 		elapse(20 * time.Second)
 		h.has("one", "two", "new")
+	})
+}
+
+func TestByNameARotationIsReadForAsLongAsItGrows(t *testing.T) {
+	scene(t, "and no line is split", func(t *testing.T, h *host, dir string) {
+		lines := []string{"one", "new", "ha"}
+		put(t, dir, "a.log", "one\nha")
+		touch(t, dir, "a.log", 1)
+		h.open(dir, logs+byName).has("one")
+		move(t, dir, "a.log", "a.log.1")
+		touchNow(t, dir, "a.log.1")
+		put(t, dir, "a.log", "new\n")
+		for range 10 {
+			elapse(5 * time.Second)
+			add(t, dir+"/a.log.1", "lf\nha")
+			touchNow(t, dir, "a.log.1")
+			lines = append(lines, "half")
+		}
+		elapse(20 * time.Second)
+		h.has(lines...)
+	})
+}
+
+func TestByNameARenamedLogIsFoundByItsContent(t *testing.T) {
+	scene(t, "before it has a successor", func(t *testing.T, h *host, dir string) {
+		l := &rotatedLog{t: t, h: h, dir: dir, settings: byName}
+		put(t, dir, "a.log", "")
+		l.play("W+")
+		l.write()
+		move(t, dir, "a.log", "a.log.1")
+		l.play("M")
+	})
+	scene(t, "and not named when it grows", func(t *testing.T, h *host, dir string) {
+		l := &rotatedLog{t: t, h: h, dir: dir, settings: byName}
+		put(t, dir, "a.log", "")
+		l.play("W+R")
+		l.meanwhile("LW")
+		elapse(20 * time.Second)
+		if h.has(l.lines...); contains(h.said(), "WARN") {
+			t.Error(h.said())
+		}
 	})
 }
 

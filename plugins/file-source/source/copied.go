@@ -77,7 +77,7 @@ func restOf(id sdk.Stream, log string, c rotation, incarnation string) *file {
 // read a busy log further than its copy goes. Anything else is a copy of other lines.
 func (p *pass) passCopy(ctx context.Context, tn *turn) error {
 	p.discard(tn)
-	if tn.rotatedOf == nil || !p.table.isMerelyShort(tn) {
+	if tn.rotatedOf == nil || !tn.rotatedOf.review && !p.table.isMerelyShort(tn) {
 		p.warnOfUnread(tn.file.as, []string{tn.path})
 	}
 	return p.end(ctx, tn)

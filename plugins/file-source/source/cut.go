@@ -79,7 +79,8 @@ func (p *pass) readCopy(ctx context.Context, tn *turn) *trail {
 }
 
 func (p *pass) readRest(ctx context.Context, tn *turn) {
-	tn.first, tn.final = false, true
+	tn.first, tn.inCopy = false, true
+	tn.final = !p.set.byName() || p.out.in.Compressed() // else it may be the log itself, renamed
 	err := p.begin(ctx, p.out.in, tn, sdk.MaxPosition)
 	for more := true; more && err == nil; tn.from = p.out.next() {
 		more, err = p.records(ctx)

@@ -101,7 +101,9 @@ func (t *table) takeDoubts() (found []doubt) {
 		if l.has(func(f *file) bool { return f.fresh || f.state == waiting || !t.wanted(f.stream) }) {
 			return false
 		}
-		found = append(found, l.doubt())
+		if !l.review {
+			found = append(found, l.doubt())
+		}
 		return true
 	})
 	return found

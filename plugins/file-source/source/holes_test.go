@@ -16,6 +16,11 @@ func writeAt(t *testing.T, path, text string, at int) {
 	must(t, errors.Join(err, f.Close()))
 }
 
+// touchNow gives a file the time of the scene's clock.
+func touchNow(t *testing.T, dir, name string) {
+	must(t, os.Chtimes(dir+"/"+name, time.Time{}, time.Now()))
+}
+
 func upload(n int) (lines []string, text string) {
 	for i := range n {
 		lines = append(lines, fmt.Sprintf("%099d", i))
@@ -41,7 +46,13 @@ func TestAnUploadInPartsGivesEveryLineOnce(t *testing.T) {
 }
 
 func TestReservedSpaceIsNoRecord(t *testing.T) {
+	scene(t, "that a run would wait for", func(t *testing.T, h *host, dir string) {
+		must(t, os.Truncate(put(t, dir, "a.log", "name\none\n"), 1000))
+		h.open(dir, logs+`,"format":"csv"`).has("one")
+		h.until("its end", h.caughtUp)
+	})
 	scene(t, "that is too long", func(t *testing.T, h *host, dir string) {
+		h.limits.MaxRecordBytes = chunk
 		lines, text := upload(100)
 		path := put(t, dir, "a.log", text[:5000])
 		must(t, os.Truncate(path, 3*int64(h.limits.MaxRecordBytes)))
@@ -74,6 +85,20 @@ func TestNULsThatStayAreContent(t *testing.T) {
 		add(t, path, torn+"\n")
 		elapse(10 * time.Second)
 		h.has("one", torn, torn)
+	})
+	scene(t, "with a warning if an upload stalls", func(t *testing.T, h *host, dir string) {
+		put(t, dir, "a.log", "one\n"+torn+"\n")
+		touchNow(t, dir, "a.log")
+		h.open(dir, logs).has("one")
+		elapse(10 * time.Second)
+		if h.has("one", torn); !contains(h.said(), "count as content") {
+			t.Error(h.said())
+		}
+	})
+	scene(t, "at once for twg skip", func(t *testing.T, h *host, dir string) {
+		put(t, dir, "a.log", "one\n"+torn+"\n")
+		h.limits.OnlyTopic = "a.log"
+		h.open(dir, logs).has("one", torn)
 	})
 	scene(t, "at once in an old file", func(t *testing.T, h *host, dir string) {
 		put(t, dir, "a.log", "one\n"+torn+"\n")

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 )
 
 // behindLink is where a symbolic link leads; of anything else, its path.
@@ -21,7 +22,7 @@ func behindLink(path string) string {
 // formerTargets are the files in dir with an earlier date, where a link such as app.log
 // leads to app.log.20260131. Later ones may not be published yet.
 func formerTargets(link, target, dir string, dirs lister) []rotation {
-	if link == target {
+	if link == target || !strings.HasSuffix(link, "log") { // an earlier export may be withheld, or outdated
 		return nil
 	}
 	var now rotation

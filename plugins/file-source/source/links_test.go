@@ -41,6 +41,18 @@ func TestTheFormerTargetsOfALinkAreItsRotations(t *testing.T) {
 	}
 }
 
+func TestAnExportThatALinkHasPassedOverIsNotRead(t *testing.T) {
+	scene(t, "it is no log", func(t *testing.T, h *host, dir string) {
+		link := filepath.Join(dir, "a.csv")
+		must(t, os.Symlink(put(t, dir, "a.csv.20270101", "one\n"), link))
+		h.open(link, logs).has("one")
+		put(t, dir, "a.csv.20270102", "withheld\n")
+		must(t, os.Remove(link))
+		must(t, os.Symlink(put(t, dir, "a.csv.20270103", "three\n"), link))
+		h.has("one", "three")
+	})
+}
+
 func TestALinkBesideItsTargetIsNamed(t *testing.T) {
 	for settings, want := range map[string][]string{"": {"one", "one"}, `,"topic":"t"`: {"one"}, `,"pattern":"a.log"`: {"one"}} {
 		scene(t, settings, func(t *testing.T, h *host, dir string) {

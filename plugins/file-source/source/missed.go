@@ -12,6 +12,8 @@ type lineage struct {
 	name string
 	live *file      // nil: it has no first line yet
 	past []ancestor // oldest first
+	// review: its rotations were gone through before, and the doubtful ones named.
+	review bool
 }
 
 type ancestor struct {

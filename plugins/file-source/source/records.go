@@ -26,6 +26,9 @@ func (p *pass) records(ctx context.Context) (more bool, err error) {
 		if p.givesWay() {
 			return true, nil
 		}
+		if r.Len >= len(shortestHole) && p.awaitsFilling(p.bytes()[:r.Len]) {
+			return false, errHole
+		}
 		if err := p.record(ctx, r); err != nil {
 			return false, err
 		}
@@ -62,7 +65,7 @@ func (p *pass) damage(err error) error {
 
 // more reads on, with credit.
 func (p *pass) more(ctx context.Context) error {
-	if p.atHole {
+	if p.isInVastHole() {
 		return errHole
 	}
 	if _, err := p.events.WaitCredit(ctx); err != nil {
@@ -71,7 +74,7 @@ func (p *pass) more(ctx context.Context) error {
 	had := len(p.bytes())
 	err := p.fill(p.limits.MaxRecordBytes)
 	if err == nil {
-		err = p.endAtHole(ctx, len(p.bytes())-had)
+		err = p.unreadNULs(ctx, len(p.bytes())-had)
 	}
 	switch {
 	case err == nil || err == io.EOF:

@@ -14,7 +14,7 @@ import (
 
 // trail says which copies of a cut log are accounted for.
 type trail struct {
-	head string    // of the content that was cut
+	of   *file     // the content that was cut
 	from time.Time // older copies are of earlier contents
 	last rotation
 }
@@ -31,7 +31,7 @@ func (t *trail) advance(rotations []rotation) []rotation {
 // trailOf goes on where the file's reader has left off, if it has seen the cut.
 func (s *scanner) trailOf(p *place) *trail {
 	f := s.table.snapshot(p.file)
-	t := trail{head: headOf(f.stream), from: later(f.known.mtime, p.identified)}
+	t := trail{of: p.file, from: later(f.known.mtime, p.identified)}
 	if f.lastCopy != nil {
 		t.last = *f.lastCopy
 	}

@@ -98,9 +98,9 @@ func (s *scanner) resumeRotated() {
 		if p.resumed && !s.isDueForReview(p) {
 			continue
 		}
-		p.resumed, p.reviewed = true, time.Now()
 		var l *lineage
 		s.steadily(p, dirs, func(all []rotation) { l = s.lineageOf(p, all) })
+		p.noteReview(l)
 		if len(l.past) > 0 {
 			s.table.addLineage(l)
 		}
@@ -109,7 +109,7 @@ func (s *scanner) resumeRotated() {
 }
 
 func (s *scanner) lineageOf(p *place, newestFirst []rotation) *lineage {
-	l := &lineage{name: p.name, live: p.file}
+	l := &lineage{name: p.name, live: p.file, review: p.resumed}
 	asked := 0 // of all rotations, as an empty one may have been the log
 	for i, old := range newestFirst {
 		if old.size == 0 {
@@ -163,7 +163,7 @@ func (s *scanner) rotationAs(name string, old rotation) *file {
 	id := s.stream(name, s.rotatedAs(name, old))
 	f := &file{stream: id, state: resting, as: name, path: old.path, seen: old.seen, known: old.seen, since: time.Now(), last: true}
 	if s.set.byName() {
-		f.copy = id.Incarnation // for all that is known
+		f.copy, f.final = id.Incarnation, s.quiet(old.mtime) // a copy, for all that is known
 	}
 	return f
 }

@@ -64,8 +64,9 @@ type place struct {
 	warned bool       // that the pattern matches its rotations
 	// resumed: the rotations of this name were looked for.
 	resumed bool
-	// reviewed is when that was last done, and renewed when the name last got another content.
+	// reviewed is when that was last done, and renewed when they last may have changed.
 	reviewed, renewed time.Time
+	rotatedBytes      int64
 	// identified is its file's modification time when that was identified.
 	identified time.Time
 	// trail is kept from a cut until the next content is identified.

@@ -8,8 +8,8 @@ import (
 
 // takeUp has a log's copies read, and names those that cannot be resumed or told apart.
 func (s *scanner) takeUp(p *place, files []*file, unread []string) {
-	heads := countHeads(files)
-	heads[p.trail.head]++
+	files = slices.DeleteFunc(files, func(f *file) bool { return s.isTakenUp(p.trail, f) })
+	heads := countHeads(append(files, p.trail.of))
 	for _, f := range files {
 		if heads[headOf(f.stream)] > 1 || s.table.of(f.stream) != nil {
 			unread = append(unread, f.path)

@@ -23,6 +23,8 @@ type turn struct {
 	overtakes bool
 	// plain: the file was opened, and is not compressed.
 	plain bool
+	// inCopy: the file was cut, and its rest is read from a copy.
+	inCopy bool
 
 	// These are the file's, as the turn found them.
 	name                   sdk.Stream

@@ -24,11 +24,10 @@ type window struct {
 	goal   int64 // nothing is read beyond it
 	buf    []byte
 	lo, hi int
-	atHole bool // nothing is read beyond hi
 }
 
 func (w *window) reset(in *content.Reader, goal int64) {
-	w.in, w.goal, w.lo, w.hi, w.atHole = in, goal, 0, 0, false
+	w.in, w.goal, w.lo, w.hi = in, goal, 0, 0
 	if cap(w.buf) > keepBytes {
 		w.buf = nil
 	}
