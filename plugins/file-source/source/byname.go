@@ -40,11 +40,10 @@ func (s *scanner) findByContent(f *file) (path string, now seen, ok bool) {
 
 // formerContent is the stream that a log was when it held c; nil if c cannot be resumed.
 func (s *scanner) formerContent(log string, c rotation) *file {
-	incarnation := s.rotatedAs(log, c)
-	if incarnation == "" {
-		return nil
+	if f := s.rotationAs(log, c); f.stream.Incarnation != "" {
+		return f
 	}
-	return restOf(s.stream(log, incarnation), log, c, incarnation)
+	return nil
 }
 
 // isDueForReview has a log's rotations resumed again once they should be quiet. They are

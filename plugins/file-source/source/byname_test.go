@@ -94,6 +94,20 @@ func TestByNameARotationIsReadForAsLongAsItGrows(t *testing.T) {
 	})
 }
 
+func TestByNameARotationBetweenTwoLooksHasNoLineSplit(t *testing.T) {
+	scene(t, "its writer is late", func(t *testing.T, h *host, dir string) {
+		put(t, dir, "a.log", "one\n")
+		h.open(dir, logs+byName).has("one")
+		move(t, dir, "a.log", "a.log.2")
+		between := put(t, dir, "a.log.1", "two\nha")
+		put(t, dir, "a.log", "new\n")
+		h.has("one", "two", "new")
+		add(t, between, "lf\n")
+		elapse(20 * time.Second)
+		h.has("one", "two", "half", "new")
+	})
+}
+
 func TestByNameARenamedLogIsFoundByItsContent(t *testing.T) {
 	scene(t, "before it has a successor", func(t *testing.T, h *host, dir string) {
 		l := &rotatedLog{t: t, h: h, dir: dir, settings: byName}

@@ -45,6 +45,17 @@ func TestAnUploadInPartsGivesEveryLineOnce(t *testing.T) {
 	}
 }
 
+func TestAHoleWithNoLineEndBehindItIsWaitedFor(t *testing.T) {
+	scene(t, "although the file is read once", func(t *testing.T, h *host, dir string) {
+		lines, text := upload(100)
+		path := put(t, dir, "a.log", text[:5000])
+		writeAt(t, path, text[9950:9999], 9950)
+		h.open(dir, logs+`,"follow":false`).has(lines[:50]...)
+		writeAt(t, path, text[5000:], 5000)
+		h.has(lines...)
+	})
+}
+
 func TestReservedSpaceIsNoRecord(t *testing.T) {
 	scene(t, "that a run would wait for", func(t *testing.T, h *host, dir string) {
 		must(t, os.Truncate(put(t, dir, "a.log", "name\none\n"), 1000))

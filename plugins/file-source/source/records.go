@@ -91,6 +91,9 @@ func (p *pass) rest(ctx context.Context) error {
 	if len(p.bytes()) == 0 || !p.restCounts() {
 		return nil
 	}
+	if p.awaitsFilling(bytes.TrimRight(p.bytes(), "\x00")) {
+		return errHole
+	}
 	r, ok := p.layout.split.Last(p.bytes())
 	if !ok {
 		return p.damage(errors.New("a quote in this record is not closed"))
