@@ -34,6 +34,7 @@ type Config struct {
 	ShedNotice string
 	// Patient makes Drain wait for a new session if the last one left batches
 	// unanswered. Otherwise nobody delivers them until their streams are assigned again.
+	// It also waits for the first session, which a short run can overtake.
 	Patient bool
 	// Attempts is how many times a refused span is sent before it is left to recovery.
 	Attempts int

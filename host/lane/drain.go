@@ -3,6 +3,7 @@ package lane
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/twg-io/twg/internal/grace"
 )
@@ -46,9 +47,27 @@ func (l *Lane) idle() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.ses == nil {
-		return !l.cfg.Patient || len(l.retrying) == 0 && !slices.ContainsFunc(l.queue, func(p *piece) bool { return p.sent })
+		return !l.cfg.Patient || !l.awaitsSession()
 	}
 	return len(l.queue) == 0 && len(l.ses.sent) == 0 && len(l.ses.written) == 0 && len(l.retrying) == 0
+}
+
+// awaitsSession reports whether a patient lane without a session has reason to wait for
+// one. l.mu must be held.
+func (l *Lane) awaitsSession() bool {
+	starting := !l.slowToStart && l.stat.Restarts == 0
+	return len(l.retrying) > 0 || slices.ContainsFunc(l.queue, func(p *piece) bool { return p.sent || starting })
+}
+
+// startPatience is how long a sink counts as starting. One that is away may take far
+// longer to fail.
+const startPatience = 10 * time.Second
+
+func (l *Lane) markSlowToStart() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.slowToStart = true
+	wake(l.wakeDrain)
 }
 
 // discard gives up what is left when the lane ends. The floor stays below it.

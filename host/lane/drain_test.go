@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/twg-io/twg/host/internal/sinksession"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -15,6 +16,7 @@ import (
 type drainSink struct {
 	sdk.Sink
 	open    error
+	opensIn time.Duration
 	answer  func(n int) sdk.OutcomeKind // of the n-th Write; 0: none, ever
 	blocks  int                         // the Write that does not return; 0: none
 	dies    int                         // the Write that ends the session; 0: none
@@ -22,7 +24,10 @@ type drainSink struct {
 	flushed bool
 }
 
-func (s *drainSink) Open(_ context.Context, ses sdk.Session) (sdk.Writer, error) {
+func (s *drainSink) Open(ctx context.Context, ses sdk.Session) (sdk.Writer, error) {
+	if s.opensIn > 0 && !sinksession.Pause(ctx, s.opensIn) {
+		return nil, ctx.Err()
+	}
 	return &drainWriter{s, ses}, s.open
 }
 
@@ -88,6 +93,10 @@ func TestDrain(t *testing.T) {
 		{"written: it is asked to flush, and waited for", &drainSink{answer: always(sdk.Written)}, true, 30, 30, 0, false, false},
 		{"the session has ended: what it was sent may have landed", &drainSink{answer: always(sdk.Durable), dies: 2}, false, 10, 10, 1, false, false},
 		{"the session has ended, and the next one is waited for", &drainSink{answer: always(sdk.Durable), dies: 2}, false, 30, 30, 0, false, true},
+		{"the first session is still opening", &drainSink{answer: always(sdk.Durable), opensIn: time.Second}, false, 0, 30, 3, false, false},
+		{"the first session is waited for", &drainSink{answer: always(sdk.Durable), opensIn: time.Second}, false, 30, 30, 0, false, true},
+		{"the first session takes too long", &drainSink{answer: always(sdk.Durable), opensIn: time.Hour}, false, 0, 30, 3, false, true},
+		{"the first session has failed", &drainSink{open: errors.New("away")}, false, 0, 30, 3, false, true},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
@@ -97,7 +106,7 @@ func TestDrain(t *testing.T) {
 }
 
 // drainLimit bounds Drain.
-const drainLimit = 10 * time.Second
+const drainLimit = 30 * time.Second
 
 // play offers three batches of ten positions, and drains.
 func (c drainCase) play(t *testing.T) {
@@ -123,7 +132,7 @@ func (c drainCase) play(t *testing.T) {
 		t.Error(err)
 	}
 	end()
-	if took := time.Since(began); (took >= drainLimit) != c.late {
+	if took := time.Since(began); (took >= drainLimit) != c.late || c.sink.open != nil && took > 0 {
 		t.Errorf("Drain took %v of %v", took, drainLimit)
 	}
 	c.judge(t, l, store)

@@ -30,6 +30,7 @@ type Lane struct {
 	isolateUpTo uint64              // the last piece to send on its own, to find a culprit
 	bytes       int64               // of all pieces that are held
 	streams     map[sdk.Stream]*stream
+	slowToStart bool // startPatience has passed
 	draining    bool // new batches are shed
 	closed      bool // nothing more is recorded
 	stat        Status

@@ -114,3 +114,20 @@ func TestARunWithABrokenSecondaryLeavesNoLease(t *testing.T) {
 		})
 	}
 }
+
+func TestAShortRunAwaitsASecondaryThatIsStarting(t *testing.T) {
+	w := newWorld(t, from(logFile, table, table))
+	w.source.add("a")
+	w.sh(catchUp+` && sed -i '1a role = "ingest"' p.hcl`, 0)
+	lock, err := w.sinks[1].conn.Begin(t.Context())
+	w.must(err)
+	_, err = lock.Exec(t.Context(), "lock table layout") // read before a session opens
+	w.must(err)
+
+	w.source.add("b")
+	h := w.start("run", "--until-caught-up", "p.hcl")
+	says(h, "the stop waits for a secondary")
+	w.must(lock.Rollback(t.Context()))
+	h.Wait()
+	w.want("a b")
+}
