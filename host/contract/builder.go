@@ -41,6 +41,7 @@ type builder struct {
 	withholding *expr.Evaluator
 	scratch     value.Tree
 	evaluator   *expr.Evaluator
+	zoned       *expr.Evaluator // for columns with a zone, which must know whether a result is local
 	direct      expr.Row
 	// broken has the verdict of each rule for when it is false.
 	broken []*verdict
@@ -61,6 +62,7 @@ func newBuilder(c *Contract, mode Mode, r *reader) *builder {
 	b := &builder{Contract: c, upsert: mode == Upsert && c.key != nil, reader: r, root: newSlot("", ""), schema: table.Schema(c.table)}
 	b.dialect.Decimals = c.spec.Decimals
 	b.evaluator, b.broken = expr.NewEvaluator(b.variable), brokenRules(c.spec.Rules)
+	b.zoned = expr.NewEvaluator(b.localVariable)
 	if c.enveloped() {
 		b.placeholder, b.withholding = r.placeholder, expr.NewEvaluator(b.withheldVariable)
 	}

@@ -131,7 +131,7 @@ func (b *builder) envelopePart(c *cell) (value.Value, error) {
 
 func (b *builder) compute(c *cell) (value.Value, error) {
 	b.scratch.Reset()
-	switch result, err := b.evaluator.Eval(c.program); {
+	switch result, err := b.evaluatorOf(c).Eval(c.program); {
 	case errors.Is(err, expr.ErrNull):
 		b.scratch.Null()
 	case errors.Is(err, expr.ErrUnknown):
@@ -144,6 +144,13 @@ func (b *builder) compute(c *cell) (value.Value, error) {
 		}
 	}
 	return b.scratch.Root(), nil
+}
+
+func (b *builder) evaluatorOf(c *cell) *expr.Evaluator {
+	if c.Zone != "" {
+		return b.zoned
+	}
+	return b.evaluator
 }
 
 // whyUnknown says that a result is unchanged if all that it is made of is.

@@ -71,7 +71,7 @@ func TestDirectConditionsAgreeWithCEL(t *testing.T) {
 	}
 	variable := func(i int) expr.Val {
 		if errs[i] == nil {
-			return expr.OfColumn(buffers[i], at)
+			return expr.OfColumn(buffers[i], at, false)
 		}
 		return nil
 	}

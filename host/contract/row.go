@@ -147,9 +147,13 @@ func (b *builder) variables() (out []expr.Variable) {
 	return out
 }
 
-func (b *builder) variable(i int) expr.Val {
+func (b *builder) variable(i int) expr.Val { return b.cellValue(i, false) }
+
+func (b *builder) localVariable(i int) expr.Val { return b.cellValue(i, true) }
+
+func (b *builder) cellValue(i int, keepLocal bool) expr.Val {
 	if b.cells[i].err != nil {
 		return nil
 	}
-	return expr.OfColumn(b.cells[i].buffer, b.rows)
+	return expr.OfColumn(b.cells[i].buffer, b.rows, keepLocal)
 }

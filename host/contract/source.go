@@ -21,7 +21,7 @@ const (
 	fromTopic
 	fromPartition
 	fromPosition
-	// From here on, a timestamp is always an instant.
+	// From here on, a timestamp is an instant, unless it is computed for a column with a zone.
 	fromTimestamp
 	fromWindowStart
 	fromWindowEnd

@@ -13,8 +13,9 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// OfColumn copies value i of a column.
-func OfColumn(b *column.Buffer, i int) Val {
+// OfColumn copies value i of a column. With keepLocal, Store gives dates and local
+// times back as local times; otherwise they become instants in UTC.
+func OfColumn(b *column.Buffer, i int, keepLocal bool) Val {
 	if b.IsNull(i) {
 		return types.NullValue
 	}
@@ -32,13 +33,13 @@ func OfColumn(b *column.Buffer, i int) Val {
 	case sdk.TypeString:
 		return types.String(b.Raw(i))
 	case sdk.TypeDate, sdk.TypeTimestamp:
-		return types.Timestamp{Time: b.UTC(i)}
+		return timestampOfColumn(b, i, keepLocal)
 	case sdk.TypeTime:
 		return types.Duration{Duration: time.Duration(b.Int(i)) * time.Microsecond}
 	case sdk.TypeList:
-		return listOfColumn(b, i)
+		return listOfColumn(b, i, keepLocal)
 	case sdk.TypeStruct:
-		return structOfColumn(b, i)
+		return structOfColumn(b, i, keepLocal)
 	}
 	return ofRaw(b.Type().Kind, b.Raw(i))
 }
@@ -55,18 +56,18 @@ func ofRaw(kind sdk.TypeKind, raw []byte) Val {
 	return Of(t.Root())
 }
 
-func listOfColumn(b *column.Buffer, i int) Val {
+func listOfColumn(b *column.Buffer, i int, keepLocal bool) Val {
 	var elements []Val
 	for j, end := b.Elements(i); j < end; j++ {
-		elements = append(elements, OfColumn(b.Child(0), j))
+		elements = append(elements, OfColumn(b.Child(0), j, keepLocal))
 	}
 	return types.NewRefValList(types.DefaultTypeAdapter, elements)
 }
 
-func structOfColumn(b *column.Buffer, i int) Val {
+func structOfColumn(b *column.Buffer, i int, keepLocal bool) Val {
 	fields := map[Val]Val{}
 	for j, f := range b.Type().Fields {
-		fields[types.String(f.Name)] = OfColumn(b.Child(j), i)
+		fields[types.String(f.Name)] = OfColumn(b.Child(j), i, keepLocal)
 	}
 	return types.NewRefValMap(types.DefaultTypeAdapter, fields)
 }

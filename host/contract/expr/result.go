@@ -2,9 +2,7 @@ package expr
 
 import (
 	"fmt"
-	"time"
 
-	"cel.dev/cel-go/cel"
 	"cel.dev/cel-go/common/types"
 	"cel.dev/cel-go/common/types/traits"
 
@@ -35,7 +33,7 @@ func Store(t *value.Tree, result Val) error {
 	case types.Bytes:
 		t.Bytes(v)
 	case types.Timestamp:
-		t.Instant(v.Unix(), int64(v.Nanosecond()))
+		storeTimestamp(t, v.Time)
 	case types.Duration:
 		t.Time(v.Nanoseconds(), sdk.Nanoseconds)
 	case *object:
@@ -83,12 +81,4 @@ func checkKeys(sorted []Val) error {
 		}
 	}
 	return nil
-}
-
-// dateFunction cuts a timestamp to its day in UTC, which a date column never does unasked.
-func dateFunction() cel.EnvOption {
-	return cel.Function("date", cel.Overload("timestamp_to_date", []*cel.Type{cel.TimestampType}, cel.TimestampType,
-		cel.UnaryBinding(func(v Val) Val {
-			return types.Timestamp{Time: v.(types.Timestamp).UTC().Truncate(24 * time.Hour)}
-		})))
 }

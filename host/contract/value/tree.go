@@ -121,6 +121,12 @@ func (t *Tree) Timestamp(n int64, unit sdk.TimeUnit, local bool) {
 	t.nodes[t.last].local = local
 }
 
+// LocalTime adds a Timestamp that is in no particular zone.
+func (t *Tree) LocalTime(sec, nanos int64) {
+	t.Instant(sec, nanos)
+	t.nodes[t.last].local = true
+}
+
 // Instant adds a Timestamp that is not local.
 func (t *Tree) Instant(sec, nanos int64) {
 	sec, nanos = sec+nanos/1e9, nanos%1e9
