@@ -100,6 +100,7 @@ func (d *Dialer) WhenFull(f func() (giveUp bool)) *Dialer {
 // Connect opens a connection. It tries again with a growing pause, until ctx
 // ends or Options.Patience is at its end.
 func (d *Dialer) Connect(ctx context.Context) (*pgx.Conn, error) {
+	patience := d.patience(ctx)
 	if d.opt.Bound > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeoutCause(ctx, d.opt.Bound, fmt.Errorf("it was not reached within %s", d.opt.Bound))
@@ -120,7 +121,7 @@ func (d *Dialer) Connect(ctx context.Context) (*pgx.Conn, error) {
 		if last == nil || ctx.Err() == nil { // an attempt that was cut short says less than the one before
 			last = d.trouble.Wait(d.explain(err))
 		}
-		if sdk.KindOf(last) == sdk.KindFatal || time.Since(began)+pause > d.opt.Patience {
+		if sdk.KindOf(last) == sdk.KindFatal || time.Since(began)+pause > patience {
 			return nil, last
 		}
 		select {
@@ -129,6 +130,17 @@ func (d *Dialer) Connect(ctx context.Context) (*pgx.Conn, error) {
 			return nil, fmt.Errorf("%w: %w", context.Cause(ctx), last)
 		}
 	}
+}
+
+// answerTime is left for the reason of a failure to reach the host, which hears nothing
+// after its deadline.
+const answerTime = 250 * time.Millisecond
+
+func (d *Dialer) patience(ctx context.Context) time.Duration {
+	if deadline, ok := ctx.Deadline(); ok {
+		return min(d.opt.Patience, time.Until(deadline)-answerTime)
+	}
+	return d.opt.Patience
 }
 
 // Once makes a single attempt to connect.

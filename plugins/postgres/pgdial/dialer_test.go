@@ -54,7 +54,7 @@ func TestConnectIsPatient(t *testing.T) {
 		}
 	}()
 	defer ln.Close()
-	d, err := New("postgres://u:sesame@"+ln.Addr().String()+"/d?sslmode=disable", Options{ConnectTimeout: time.Second, MaxBackoff: 50 * time.Millisecond, Patience: 300 * time.Millisecond})
+	d, err := New("postgres://u:sesame@"+ln.Addr().String()+"/d?sslmode=disable", Options{ConnectTimeout: time.Second, MaxBackoff: 50 * time.Millisecond, Patience: 2 * time.Second})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,8 +62,8 @@ func TestConnectIsPatient(t *testing.T) {
 	if err == nil || strings.Contains(err.Error(), "sesame") || !strings.Contains(err.Error(), "connect to 127.0.0.1:") {
 		t.Errorf("%v", err)
 	}
-	if n := len(attempts); n < 3 || n > 10 {
-		t.Errorf("%d attempts in 300 ms, 50 ms apart", n)
+	if n := len(attempts); n < 3 || n > 41 {
+		t.Errorf("%d attempts in 2 s, 50 ms apart", n)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()

@@ -126,7 +126,7 @@ func (d dsn) get(key string) string {
 func (d dsn) config() (*pgx.ConnConfig, error) {
 	cfg, err := pgx.ParseConfig(d.text)
 	if err != nil {
-		return nil, unreadable(err)
+		return nil, d.unreadable(err)
 	}
 	hosts := []string{cfg.Host}
 	for _, f := range cfg.Fallbacks {
@@ -147,13 +147,15 @@ func isNoHost(host string) bool {
 }
 
 // unreadable replaces the driver's error, which quotes the DSN.
-func unreadable(err error) error {
+func (d dsn) unreadable(err error) error {
 	file, isFile := errors.AsType[*fs.PathError](err)
 	switch {
 	case isFile:
 		return fmt.Errorf("a file that the DSN needs cannot be read: %w", file)
 	case strings.Contains(err.Error(), "failed to read service"):
 		return errService
+	case strings.Contains(err.Error(), "does not match public key"):
+		return fmt.Errorf("the client certificate %s does not match the key in sslkey; renew both files together", d.certificateFile())
 	case strings.Contains(err.Error(), "failed to configure TLS"):
 		return errTLS
 	}

@@ -38,6 +38,7 @@ func TestLoginFilesAreReadAgain(t *testing.T) {
 	past, future := time.Date(2020, 2, 3, 4, 5, 6, 0, time.UTC), time.Now().Add(time.Hour)
 	oldServer, newServer := selfSigned(t, "old server", past), selfSigned(t, "server", future)
 	oldClient, newClient := selfSigned(t, "old client", past), selfSigned(t, "client", future)
+	oldKey, _ := pem.Decode(oldClient)
 	s := start(t, nil)
 	admin, err := connect(t, s.DSN(""))
 	must(t, err)
@@ -69,6 +70,7 @@ func TestLoginFilesAreReadAgain(t *testing.T) {
 		{func() { serve(newServer) }, "unknown authority"},
 		{func() { put("ca", newServer); put("client", oldClient) }, "/client expired on 2020-02-03T04:05:06Z"},
 		{func() { os.Remove(filepath.Join(dir, "client")) }, "/client: no such file"},
+		{func() { put("client", slices.Concat(pem.EncodeToMemory(oldKey), newClient)) }, "/client does not match the key"},
 		{func() { put("client", newClient) }, "28P01"},
 	} {
 		step.do()
