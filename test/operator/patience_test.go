@@ -70,10 +70,3 @@ func TestALastingRefusalOfPostgresHalts(t *testing.T) {
 		})
 	}
 }
-
-func TestAShortTimeoutStillNamesARefusal(t *testing.T) {
-	w := newWorld(t, from(logFile, table))
-	w.edit("//twg@", "//stranger@")
-	w.edit("dsn =", "max_backoff = \"1m\"\ndsn =") // no attempt is near the deadline
-	w.sh("twg --log-level error status --connect-timeout 12s p.hcl", 3, `role "stranger" does not exist`)
-}

@@ -4,10 +4,13 @@ package pgdial
 
 import (
 	"context"
+	"errors"
 	"net"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/twg-io/twg/test/services/postgres"
 )
@@ -64,4 +67,12 @@ func TestAHostIsKeptWhileItTakesWrites(t *testing.T) {
 	_, err = admin.Exec(t.Context(), "alter role twg set default_transaction_read_only = on")
 	must(t, err)
 	connectsTo(t, d, a)
+}
+
+func TestAStandbyIsNotBlamedForASilentPrimary(t *testing.T) {
+	d, err := New("postgres://a,b/d", Options{})
+	must(t, err)
+	if err := d.explain(errors.Join(context.DeadlineExceeded, pgconn.ErrReadOnlyConnection)); !strings.Contains(err.Error(), "nobody answers in time") {
+		t.Error(err)
+	}
 }

@@ -100,9 +100,9 @@ func (d *Dialer) WhenFull(f func() (giveUp bool)) *Dialer {
 // Connect opens a connection. It tries again with a growing pause, until ctx
 // ends or Options.Patience is at its end.
 func (d *Dialer) Connect(ctx context.Context) (*pgx.Conn, error) {
-	patience := d.patience(ctx)
+	ctx, cancel := leaveTimeToAnswer(ctx)
+	defer cancel()
 	if d.opt.Bound > 0 {
-		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeoutCause(ctx, d.opt.Bound, fmt.Errorf("it was not reached within %s", d.opt.Bound))
 		defer cancel()
 	}
@@ -121,7 +121,7 @@ func (d *Dialer) Connect(ctx context.Context) (*pgx.Conn, error) {
 		if last == nil || ctx.Err() == nil { // an attempt that was cut short says less than the one before
 			last = d.trouble.Wait(d.explain(err))
 		}
-		if sdk.KindOf(last) == sdk.KindFatal || time.Since(began)+pause > patience {
+		if sdk.KindOf(last) == sdk.KindFatal || time.Since(began)+pause > d.opt.Patience {
 			return nil, last
 		}
 		select {
@@ -132,15 +132,15 @@ func (d *Dialer) Connect(ctx context.Context) (*pgx.Conn, error) {
 	}
 }
 
-// answerTime is left for the reason of a failure to reach the host, which hears nothing
-// after its deadline.
-const answerTime = 250 * time.Millisecond
-
-func (d *Dialer) patience(ctx context.Context) time.Duration {
-	if deadline, ok := ctx.Deadline(); ok {
-		return min(d.opt.Patience, time.Until(deadline)-answerTime)
+// leaveTimeToAnswer ends a little before ctx. After its deadline the host no longer
+// hears why the attempts have failed.
+func leaveTimeToAnswer(ctx context.Context) (context.Context, context.CancelFunc) {
+	deadline, ok := ctx.Deadline()
+	if !ok {
+		return ctx, func() {}
 	}
-	return d.opt.Patience
+	margin := min(time.Until(deadline)/20, 250*time.Millisecond)
+	return context.WithDeadlineCause(ctx, deadline.Add(-margin), errors.New("no connection in time"))
 }
 
 // Once makes a single attempt to connect.

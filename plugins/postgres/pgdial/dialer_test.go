@@ -5,6 +5,7 @@ import (
 	"net"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -87,4 +88,20 @@ func TestConnectWithinABound(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "it was not reached within 200ms") {
 		t.Errorf("%v, want the bound", err)
 	}
+}
+
+func TestConnectExplainsItselfBeforeTheDeadline(t *testing.T) {
+	d, err := New("user=u host="+t.TempDir(), Options{MaxBackoff: time.Second, Patience: time.Hour})
+	if err != nil {
+		t.Fatal(err)
+	}
+	synctest.Test(t, func(t *testing.T) {
+		began := time.Now()
+		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+		defer cancel()
+		_, err := d.Connect(ctx)
+		if took := time.Since(began); took != 4750*time.Millisecond || err == nil || !strings.Contains(err.Error(), "dial unix") {
+			t.Errorf("after %s: %v", took, err)
+		}
+	})
 }

@@ -17,8 +17,8 @@ func (d *Dialer) explain(err error) error {
 		err = refused
 	} else if isFull(err) {
 		err = fmt.Errorf(`no connection is left, and twg itself may hold them; allow as many as docs/plugins/postgres.md lists under "Connecting": %w`, err)
-	} else if errors.Is(err, pgconn.ErrReadOnlyConnection) {
-		err = fmt.Errorf("no server takes writes; name the primary in dsn, or check for an unfinished recovery or default_transaction_read_only: %w", err)
+	} else if oneHost(d.cfg) && errors.Is(err, pgconn.ErrReadOnlyConnection) {
+		err = fmt.Errorf("the server takes no writes; name the primary in dsn, or check for an unfinished recovery or default_transaction_read_only: %w", err)
 	} else if pgconn.Timeout(err) || errors.Is(err, context.DeadlineExceeded) {
 		err = fmt.Errorf("nobody answers in time; check the address, firewalls and a pooler's pool_size: %w", err)
 	} else if invalid := d.invalidCertificate(time.Now()); invalid != "" {

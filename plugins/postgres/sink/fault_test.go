@@ -155,7 +155,7 @@ func TestReadOnlyServer(t *testing.T) {
 	if err := ses.failure(); sdk.KindOf(err) != sdk.KindRetryable || !strings.Contains(err.Error(), "25006") {
 		t.Errorf("%v, want the connection to be given up because of 25006", err)
 	}
-	if _, err := r.tryOpen(s); sdk.KindOf(err) != sdk.KindRetryable || !strings.Contains(err.Error(), "no server takes writes") {
+	if _, err := r.tryOpen(s); sdk.KindOf(err) != sdk.KindRetryable || !strings.Contains(err.Error(), "takes no writes") {
 		t.Errorf("opening a session at a read-only server: %v", err)
 	}
 	r.fatal(server.ReadOnly(t.Context(), false))
