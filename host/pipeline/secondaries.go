@@ -76,7 +76,7 @@ func (sec *secondaries) explainWait(sink string) (over func()) {
 		select {
 		case <-done:
 		case <-time.After(explainAfter):
-			sec.log.Info("the stop waits for a secondary's answers, or for raw to record them, until shutdown_timeout; recovery would repeat the rest", "sink", sink)
+			sec.log.Info("the stop waits for a secondary to open or answer, or for raw to record its answers, at most until shutdown_timeout; recovery would repeat the rest", "sink", sink)
 		}
 	})
 	return func() { close(done) }

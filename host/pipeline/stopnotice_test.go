@@ -13,7 +13,7 @@ import (
 )
 
 func TestAStopSaysWhatItLeavesAndWaitsFor(t *testing.T) {
-	const leaves, waits = "does not wait for a sink that is away", "waits for a secondary's answers"
+	const leaves, waits = "does not wait for a sink that is away", "waits for a secondary to open or answer"
 	for name, c := range map[string]struct {
 		rawDown, secondarySilent bool
 	}{
