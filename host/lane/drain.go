@@ -55,7 +55,7 @@ func (l *Lane) idle() bool {
 // awaitsSession reports whether a patient lane without a session has reason to wait for
 // one. l.mu must be held.
 func (l *Lane) awaitsSession() bool {
-	starting := !l.slowToStart && l.stat.Restarts == 0
+	starting := !l.startWaitOver && l.stat.Restarts == 0
 	return len(l.retrying) > 0 || slices.ContainsFunc(l.queue, func(p *piece) bool { return p.sent || starting })
 }
 
@@ -63,10 +63,11 @@ func (l *Lane) awaitsSession() bool {
 // longer to fail.
 const startPatience = 10 * time.Second
 
-func (l *Lane) markSlowToStart() {
+// StopAwaitingStart keeps Drain from waiting any longer for the first session.
+func (l *Lane) StopAwaitingStart() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.slowToStart = true
+	l.startWaitOver = true
 	wake(l.wakeDrain)
 }
 

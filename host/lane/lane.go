@@ -22,19 +22,19 @@ type Lane struct {
 	wakeWriter, wakeFlusher, wakeRecorder, wakeDrain chan struct{}
 	recording                                        chan struct{} // a lock that serializes Settle
 
-	mu          sync.Mutex
-	queue       []*piece            // to be sent
-	retrying    map[*piece]struct{} // refused; they wait for their next attempt
-	ses         *session            // nil between sessions
-	lastPiece   uint64              // the latest piece id
-	isolateUpTo uint64              // the last piece to send on its own, to find a culprit
-	bytes       int64               // of all pieces that are held
-	streams     map[sdk.Stream]*stream
-	slowToStart bool // startPatience has passed
-	draining    bool // new batches are shed
-	closed      bool // nothing more is recorded
-	stat        Status
-	noticedAt   time.Time // of Config.ShedNotice
+	mu            sync.Mutex
+	queue         []*piece            // to be sent
+	retrying      map[*piece]struct{} // refused; they wait for their next attempt
+	ses           *session            // nil between sessions
+	lastPiece     uint64              // the latest piece id
+	isolateUpTo   uint64              // the last piece to send on its own, to find a culprit
+	bytes         int64               // of all pieces that are held
+	streams       map[sdk.Stream]*stream
+	startWaitOver bool // see StopAwaitingStart
+	draining      bool // new batches are shed
+	closed        bool // nothing more is recorded
+	stat          Status
+	noticedAt     time.Time // of Config.ShedNotice
 }
 
 // New returns a lane that does nothing until Run.

@@ -40,7 +40,7 @@ func (l *Lane) Run(ctx context.Context) {
 	if l.cfg.Follows {
 		return
 	}
-	defer time.AfterFunc(startPatience, l.markSlowToStart).Stop()
+	defer time.AfterFunc(startPatience, l.StopAwaitingStart).Stop()
 	loop := sinksession.Loop{Backoff: backoff, OnRetry: l.announceRetry}
 	loop.KeepOpen(ctx, func(id uint64) (bool, error) { return l.serveSession(ctx, id) })
 }

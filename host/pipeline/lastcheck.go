@@ -19,7 +19,9 @@ func (p *Pipeline) beginLastCheck(ctx, end context.Context) (finish func()) {
 	c, read := p.assigned.beginComparison(), make(chan error, 1)
 	p.wg.Go(func() { read <- p.readStoredAtStop(ctx, end, c) })
 	return func() {
-		if err := <-read; err != nil {
+		var err error
+		p.answerDuring(func() { err = <-read })
+		if err != nil {
 			p.log.Warn("cannot check that the sink still holds what it has acknowledged", "error", err)
 		} else if lacking := c.uncovered(c.all()); len(lacking) > 0 {
 			p.logLacking(lacking)

@@ -29,6 +29,8 @@ type Pipeline struct {
 	// goWrite runs f off the loop, with a context that ends when nothing more is written.
 	goWrite func(f func(context.Context))
 
+	askClosing chan chan<- Status // see answerDuring
+
 	stopSink chan struct{} // closed to end the sink's session gracefully
 	sinkDone chan struct{} // closed when that session has ended
 	done     chan struct{} // closed when the loop has ended
@@ -41,7 +43,7 @@ func New(cfg Config) *Pipeline {
 	p := &Pipeline{
 		env: e, gate: ackgate.New(),
 		in: &inbound{env: e}, health: newHealth(e), secondaries: newSecondaries(e), watchdog: watchdog{env: e},
-		stopSink: make(chan struct{}), sinkDone: make(chan struct{}), done: make(chan struct{}),
+		stopSink: make(chan struct{}), sinkDone: make(chan struct{}), done: make(chan struct{}), askClosing: make(chan chan<- Status),
 	}
 	p.out = newOutbound(e, p.health.budget)
 	p.commits = newCommitter(e, p.gate, p.onCommitted)
@@ -84,6 +86,7 @@ func (p *Pipeline) ingest(ctx context.Context) error {
 	p.wg.Go(func() { p.runSource(reading, end) })
 	p.wg.Go(func() { defer close(p.sinkDone); p.runSink(writing, end) })
 	p.secondaries.start(writing)
+	defer context.AfterFunc(ctx, p.secondaries.stopAwaitingStarts)()
 	p.wg.Go(func() { p.health.watchMemory(writing) })
 
 	p.loop(ctx)

@@ -48,6 +48,8 @@ func (sec *secondaries) start(ctx context.Context) {
 	}
 }
 
+func (sec *secondaries) stopAwaitingStarts() { sec.eachLane((*lane.Lane).StopAwaitingStart) }
+
 // drain stops what start began, letting the lanes and workers finish their batches until
 // ctx ends.
 func (sec *secondaries) drain(ctx context.Context) {

@@ -96,31 +96,3 @@ func (p *Pipeline) timeoutError() error {
 func (p *Pipeline) doneCommitting() bool {
 	return !p.in.current().isOpen() || p.halting() && p.commits.fails > 0 || p.assigned.allCommitted()
 }
-
-// closeAll gracefully closes the source and the sinks, giving up when end is done.
-func (p *Pipeline) closeAll(ctx, end context.Context, stopReading func()) {
-	p.watchdog.allowForClosing()
-	p.secondaries.throttle.lift()
-	stopReading()
-	close(p.stopSink)
-	if p.out.isOpen() {
-		select {
-		case <-p.sinkDone:
-		case <-end.Done():
-		}
-	}
-	p.reportUnwritten()
-	finishCheck := p.beginLastCheck(ctx, end) // beside the drain, which a stalled secondary draws out until end
-	p.assigned.abandonRevokes()
-	p.secondaries.drain(end)
-	p.secondaries.recount(end)
-	finishCheck()
-	p.final = p.snapshot()
-}
-
-// reportUnwritten explains a stop that ends without an error, and yet leaves records behind.
-func (p *Pipeline) reportUnwritten() {
-	if !p.out.empty() && !p.halting() {
-		p.log.Warn("the stop does not wait for a sink that is away; what it has not confirmed is read again next time, if the source still has it")
-	}
-}

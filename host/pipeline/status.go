@@ -88,11 +88,13 @@ func (s Status) Backlog() recovery.Total {
 
 // Status may be called at any time, from any goroutine, once Run has begun.
 func (p *Pipeline) Status() Status {
-	reply := make(chan Status, 1)
+	reply := make(chan Status, 2) // the mailbox may answer after answerDuring has
 	p.box.post(func() { reply <- p.snapshot() })
 	select {
 	case s := <-reply:
 		return s
+	case p.askClosing <- reply:
+		return <-reply
 	case <-p.done:
 		return p.final // the loop has ended, so this no longer changes
 	}
