@@ -65,6 +65,9 @@ func BenchmarkJSON(b *testing.B) {
 	b.Run("filter", func(b *testing.B) {
 		measure(b, f, toArrow(b, spec.Contract{Columns: orderColumns, Filter: "quantity >= 0 && status != currency"}, f))
 	})
+	b.Run("zone", func(b *testing.B) {
+		measure(b, f, toArrow(b, spec.Contract{Columns: orderColumns, Filter: "ordered_at.getHours('Europe/Lisbon') > 6"}, f))
+	})
 	b.Run("maps", func(b *testing.B) {
 		measure(b, f, func() {
 			for i := range f.NumRecords() {

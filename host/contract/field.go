@@ -82,7 +82,7 @@ func (c *compiler) compileReading(f *field) {
 	c.require(f.Unit == "" || contains(f.Type, sdk.TypeTimestamp, sdk.TypeTime, sdk.TypeDate),
 		"unit", "Unit without a time", "Only timestamps, dates and times have a unit.")
 	c.require(!f.Truncate || contains(f.Type, sdk.TypeTimestamp, sdk.TypeTime), "truncate", "Nothing to truncate", "Only timestamps and times can lose digits.")
-	if f.Type.Local && f.origin >= fromTimestamp {
+	if hasOnlyLocalTimestamps(f.Type) && f.origin >= fromTimestamp {
 		f.reading.Zone = cmp.Or(f.reading.Zone, time.UTC)
 	}
 }
@@ -130,6 +130,14 @@ func scalar(t sdk.Type) bool {
 }
 
 func contains(t sdk.Type, kinds ...sdk.TypeKind) bool {
-	return slices.Contains(kinds, t.Kind) || t.Elem != nil && contains(*t.Elem, kinds...) ||
-		slices.ContainsFunc(t.Fields, func(f sdk.Column) bool { return contains(f.Type, kinds...) })
+	return containsFunc(t, func(t sdk.Type) bool { return slices.Contains(kinds, t.Kind) })
+}
+
+func hasOnlyLocalTimestamps(t sdk.Type) bool {
+	return contains(t, sdk.TypeTimestamp) && !containsFunc(t, func(t sdk.Type) bool { return t.Kind == sdk.TypeTimestamp && !t.Local })
+}
+
+func containsFunc(t sdk.Type, match func(sdk.Type) bool) bool {
+	return match(t) || t.Elem != nil && containsFunc(*t.Elem, match) ||
+		slices.ContainsFunc(t.Fields, func(f sdk.Column) bool { return containsFunc(f.Type, match) })
 }

@@ -24,11 +24,20 @@ func TestAZoneAppliesToComputedLocalTimes(t *testing.T) {
 		clockOfBerlin + "timestamp(string(local))":      `"2024-07-01T02:30:00"`,
 		"timestamp; expr day + clock":                   `"2024-03-31T12:00:00Z"`,
 		"timestamp(s,local); expr local":                `"2024-07-01T00:30:00"`,
+		"list(timestamp(s,local)); expr [local]":        `["2024-07-01T00:30:00"]`,
+		"struct(at timestamp(s,local)); expr visits[0]": `{"at":"2024-01-01T09:00:00"}`,
 		"json; expr [local]":                            `["2024-07-01T00:30:00Z"]`,
 	} {
 		s := plain("local timestamp(us,local)", "day date", "clock time", "instant timestamp", "visits list(struct(at timestamp(s,local)))", "v "+column)
 		if got, _ := outcomes(setOf(s).NewConverter(Append), record); !strings.HasSuffix(got[0], " "+want) {
 			t.Errorf("%s: got %s, want %s", column, got[0], want)
 		}
+	}
+}
+
+func TestLocalTextIsNoInstantBesideALocalTime(t *testing.T) {
+	s := plain("s string", "v struct(a timestamp(s,local), b timestamp); expr {'a': s, 'b': s}")
+	if got, _ := outcomes(setOf(s).NewConverter(Append), `{"s":"2024-07-01 00:30"}`); !strings.Contains(got[0], "has no time zone") {
+		t.Error(got[0])
 	}
 }

@@ -19,11 +19,11 @@ import (
 const costLimit = 100_000
 
 var library = sync.OnceValues(func() (*cel.Env, error) {
-	return cel.NewEnv(append(decimalFunctions(), dateFunction(), nullConstant(),
+	return cel.NewEnv(append(slices.Concat(decimalFunctions(), zoneFunctions()), dateFunction(), timestampFunction(), nullConstant(),
 		nullGuardFunction(notNull, isNull), nullGuardFunction(noNullElement, hasNullElement),
 		guardFunction(needsOutline, outline), guardFunction(needsContent, content),
 		cel.OptionalTypes(), ext.Strings(), ext.Math(), cel.CrossTypeNumericComparisons(true),
-		cel.ASTValidators(cel.ValidateDurationLiterals(), cel.ValidateTimestampLiterals(), cel.ValidateRegexLiterals()),
+		cel.ASTValidators(cel.ValidateDurationLiterals(), cel.ValidateTimestampLiterals(), cel.ValidateRegexLiterals(), zoneLiterals{}),
 	)...)
 })
 

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"cel.dev/cel-go/cel"
+	"cel.dev/cel-go/common/overloads"
 	"cel.dev/cel-go/common/types"
 
 	"github.com/twg-io/twg/host/contract/column"
@@ -28,6 +29,21 @@ func storeTimestamp(t *value.Tree, at time.Time) {
 	} else {
 		t.Instant(at.Unix(), int64(at.Nanosecond()))
 	}
+}
+
+func timestampFunction() cel.EnvOption {
+	return cel.Function(overloads.TypeConvertTimestamp,
+		cel.Overload(overloads.StringToTimestamp, []*cel.Type{cel.StringType}, cel.TimestampType, cel.UnaryBinding(parseTimestamp)))
+}
+
+// parseTimestamp keeps the text's offset. Package time takes the host's zone where that has
+// the same offset, so a sum would follow the host's daylight saving.
+func parseTimestamp(text Val) Val {
+	v := text.ConvertToType(types.TimestampType)
+	if t, ok := v.(types.Timestamp); ok && t.Location() == time.Local {
+		return types.Timestamp{Time: t.In(time.FixedZone(t.Zone()))}
+	}
+	return v
 }
 
 // dateFunction cuts a timestamp to its day in UTC, which a date column never does unasked.
