@@ -50,6 +50,15 @@ groups:
           summary: "Pipeline {{ $labels.pipeline }} falls behind its source"
           description: The oldest record that is not committed has been there for {{ $value | humanizeDuration }}, and the lag grows. If TwgSinkIsBottleneck fires too, the sink is why.
 
+      # By default, Kafka ends a transaction after 15 minutes at the latest.
+      - alert: TwgSourceWaits
+        expr: twg_source_waiting_seconds > 1200 and on (job, instance, pipeline) changes(twg_stream_tail[20m]) == 0
+        labels:
+          severity: ticket
+        annotations:
+          summary: "The source of pipeline {{ $labels.pipeline }} has waited for {{ $value | humanizeDuration }}"
+          description: /ready of {{ $labels.instance }} says for what. Records behind a hanging transaction do not count as lag.
+
       - alert: TwgCommitsFail
         expr: rate(twg_commit_failures_total[10m]) > 0 and twg_gate_receipt_to_commit_seconds > 60
         for: 5m

@@ -34,6 +34,7 @@ tests:
       - {eval_time: 80m, alertname: TwgNotReady, exp_alerts: []}
       - {eval_time: 80m, alertname: TwgNobodyReads, exp_alerts: []}
       - {eval_time: 80m, alertname: TwgLagGrows, exp_alerts: []}
+      - {eval_time: 80m, alertname: TwgSourceWaits, exp_alerts: []}
       - {eval_time: 80m, alertname: TwgCommitsFail, exp_alerts: []}
       - {eval_time: 80m, alertname: TwgAlarm, exp_alerts: []}
       - {eval_time: 80m, alertname: TwgPluginRestarts, exp_alerts: []}
@@ -62,6 +63,8 @@ tests:
   - name: a directory has no files to read
     interval: 1m
     input_series:
+      - series: 'twg_source_waiting_seconds{instance="a",pipeline="p"}'
+        values: '0+60x90'
       - series: 'twg_streams{instance="a",pipeline="p"}'
         values: '0x90'
       - series: 'twg_source_open{instance="a",pipeline="p"}'
@@ -122,6 +125,23 @@ tests:
         exp_samples:
           - {labels: '{alertname="TwgAlarm"}', value: 1}
           - {labels: '{alertname="TwgRecordsSetAside"}', value: 1}
+
+  - name: transactions overlap, and then one hangs
+    interval: 1m
+    input_series:
+      - series: 'twg_source_waiting_seconds{instance="a",pipeline="p"}'
+        values: '0+60x90'
+      - series: 'twg_stream_tail{instance="a",pipeline="p",topic="t",partition="0"}'
+        values: '0+10x90'
+      - series: 'twg_stream_tail{instance="a",pipeline="p",topic="t",partition="1"}'
+        values: '0+10x50 500x40'
+    alert_rule_test:
+      - {eval_time: 60m, alertname: TwgSourceWaits, exp_alerts: []}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 80m
+        exp_samples:
+          - {labels: '{alertname="TwgSourceWaits"}', value: 1}
 
   - name: everything is wrong
     interval: 1m

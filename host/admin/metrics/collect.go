@@ -203,6 +203,15 @@ func greatestLag(a onePipeline) (n float64, ok bool) {
 	return n, len(a.of.Streams) > 0
 }
 
+func longestSourceWait(a onePipeline) (seconds float64) {
+	for _, w := range a.of.Waits {
+		if w.Part == "source" {
+			seconds = max(seconds, a.age(w.Since))
+		}
+	}
+	return seconds
+}
+
 func uncommitted(streams []view.Stream) (n float64) {
 	for _, s := range streams {
 		n += float64(max(s.Frontier-max(s.Committed, s.Began), 0))

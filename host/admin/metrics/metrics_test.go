@@ -33,7 +33,8 @@ func full() view.Host {
 				Latency:      view.Histogram{Bounds: []float64{.1, 1}, Counts: []uint64{5, 2, 1}, Sum: 4.5},
 				BatchBytes:   view.Histogram{Bounds: []float64{1024}, Counts: []uint64{7, 1}, Sum: 64000},
 				BatchRecords: view.Histogram{Bounds: []float64{100}, Counts: []uint64{8, 0}, Sum: 1000}},
-			Gate: view.Gate{InFlightBytes: 4096, InFlightBatches: 2, Oldest: ago(3 * time.Second), Durable: ago(2 * time.Second), Commits: 9, CommitFailures: 4},
+			Waits: []view.Wait{{Part: "source", Since: ago(time.Minute)}, {Part: "source", Since: ago(5 * time.Second)}, {Part: "sink lake", Since: ago(time.Hour)}},
+			Gate:  view.Gate{InFlightBytes: 4096, InFlightBatches: 2, Oldest: ago(3 * time.Second), Durable: ago(2 * time.Second), Commits: 9, CommitFailures: 4},
 			Streams: []view.Stream{
 				{Topic: "orders", Partition: 0, Committed: 90, Frontier: 100, Tail: 120, End: 200, Lag: 110, LagSeconds: 12.5, Holes: 1},
 				{Topic: "orders", Partition: 1, Committed: 7, Frontier: 7, Tail: 7, End: 7},

@@ -103,6 +103,7 @@ var gateRows = labelled([]string{"pipeline"}, []of[onePipeline]{
 	row("twg_source_open", gauge, "1 while the source is open.", func(a onePipeline) float64 { return bit(a.of.Source.Open) }),
 	row("twg_source_restarts_total", counter, "Times the source was reopened.", func(a onePipeline) float64 { return float64(a.of.Source.Restarts) }),
 	row("twg_source_unreachable_seconds", gauge, "How long the source's servers have been unreachable, or 0 if they answer.", func(a onePipeline) float64 { return a.age(a.of.Source.Unreachable.Since) }),
+	row("twg_source_waiting_seconds", gauge, "How long the source has been waiting for something that /ready names, such as an open transaction; otherwise 0.", longestSourceWait),
 	row("twg_sink_open", gauge, "1 while a session with the gating sink is open.", func(a onePipeline) float64 { return bit(a.of.Sink.Open) }),
 	row("twg_sink_failing_seconds", gauge, "How long writes to the gating sink have been failing, or 0 if they are not.", func(a onePipeline) float64 { return a.age(a.of.Sink.WritesFail.Since) }),
 	row("twg_sink_restarts_total", counter, "How often a session with the gating sink has failed.", func(a onePipeline) float64 { return float64(a.of.Sink.Restarts) }),
