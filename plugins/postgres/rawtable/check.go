@@ -3,19 +3,11 @@ package rawtable
 import (
 	"context"
 	"errors"
-	"fmt"
-	"strings"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/twg-io/twg/sdk"
 )
-
-// types of the raw columns, as format_type writes them.
-var types = map[string]string{
-	"_twg_record_id": "uuid", "cluster": "text", "topic": "text", "incarnation": "text", "partition": "integer",
-	"position": "bigint", "timestamp_ms": "bigint", "key": "bytea", "value": "bytea", "headers": "bytea[]",
-}
 
 // describe checks a table: it is a permanent one, with the raw columns, and
 // with a key on the record id that on conflict can use.
@@ -23,7 +15,7 @@ func describe(ctx context.Context, conn *pgx.Conn, oid uint32) (*Table, error) {
 	t, b := &Table{OID: oid, name: make(pgx.Identifier, 2)}, &pgx.Batch{}
 	b.Queue(relationSQL, oid).QueryRow(t.readRelation)
 	queueWritable(b, oid, Insert, Select)
-	b.Queue(columnsSQL, oid).Query(checkColumns)
+	b.Queue(columnsSQL, oid, true).Query(checkColumns)
 	b.Queue(keySQL, oid).QueryRow(checkKey)
 	return t, conn.SendBatch(ctx, b).Close()
 }
@@ -62,53 +54,6 @@ func checkLogged(row pgx.Row) error {
 		return sdk.Errorf(sdk.KindFatal, "", "%s is a foreign table: it commits apart from twg's positions, so a crash could lose or repeat its rows. Detach it, and read both through a view with union all", name)
 	}
 	return sdk.Errorf(sdk.KindFatal, "", "%s is unlogged: a crash of the server empties it, so check that it still has its rows, and run: alter table %[1]s set logged", name)
-}
-
-const columnsSQL = `select attname::text, format_type(atttypid, null), attnotnull and not atthasdef and attidentity = '' and attgenerated = ''
-	from pg_attribute where attrelid = $1 and attnum > 0 and not attisdropped`
-
-// CheckColumns tells a table that has stopped taking any row from one that refuses some.
-func (t *Table) CheckColumns(ctx context.Context, conn *pgx.Conn) error {
-	rows, _ := conn.Query(ctx, columnsSQL, t.OID)
-	if err := checkColumns(rows); err != nil {
-		return fmt.Errorf("table %s: %w", t.sql, err)
-	}
-	return nil
-}
-
-func checkColumns(rows pgx.Rows) error {
-	type column struct {
-		Name, Type string
-		Must       bool
-	}
-	have, err := pgx.CollectRows(rows, pgx.RowToStructByPos[column])
-	if err != nil {
-		return err
-	}
-	var problems []string
-	found := map[string]bool{}
-	for _, c := range have {
-		want, ours := types[c.Name]
-		found[c.Name] = true
-		switch {
-		case ours && c.Type != want:
-			problems = append(problems, fmt.Sprintf("column %q is %s, not %s", c.Name, c.Type, want))
-		case !ours && c.Must:
-			problems = append(problems, fmt.Sprintf("column %q is not null, has no default, and is none of the raw columns", c.Name))
-		}
-	}
-	for name, typ := range types {
-		if !found[name] {
-			problems = append(problems, fmt.Sprintf("column %q %s is missing", name, typ))
-		}
-	}
-	if len(problems) > 0 && found["_twg_position"] {
-		return sdk.Errorf(sdk.KindFatal, "", `it is a typed table and cannot take raw records; set mode = "append" or "upsert", or choose another table`)
-	}
-	if len(problems) > 0 {
-		return sdk.Errorf(sdk.KindFatal, "", "it does not have the raw columns: %s", strings.Join(problems, "; "))
-	}
-	return nil
 }
 
 const keySQL = `select exists (select from pg_index i

@@ -78,8 +78,9 @@ func TestRefusedRecordsAreListedBehindARewrite(t *testing.T) {
 func TestASessionEndsWhoseRawTableNoLongerFits(t *testing.T) {
 	t.Parallel()
 	for words, change := range map[string]string{
-		"is empty":       swapRaw,
-		"has no default": "alter table raw add column n int not null default 0; alter table raw alter n drop default",
+		"is empty":            swapRaw,
+		"is jsonb, not bytea": "alter table raw alter value type jsonb using to_jsonb(value)",
+		"has no default":      "alter table raw add column n int not null default 0; alter table raw alter n drop default",
 	} {
 		t.Run(words, func(t *testing.T) {
 			r := newRig(t, shared)

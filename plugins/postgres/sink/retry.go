@@ -16,6 +16,7 @@ import (
 const (
 	featureNotSupported   = "0A000"
 	insufficientPrivilege = "42501"
+	internalError         = "XX000"
 	undefinedTable        = "42P01"
 )
 
@@ -59,6 +60,11 @@ func (l *lane) judge(ctx context.Context, t *tx, err error) (again, error) {
 	}
 	if rerr := l.rollback(ctx, t); rerr != nil {
 		return again{}, errors.Join(err, rerr)
+	}
+	if verdict.Code(err) == internalError { // as when a column has become jsonb
+		if misfit := l.db.table.CheckColumns(ctx, l.db.conn); sdk.KindOf(misfit) == sdk.KindFatal {
+			return again{}, misfit
+		}
 	}
 	next := again{reason: verdict.Reason(err)}
 	switch verdict.Of(err) {

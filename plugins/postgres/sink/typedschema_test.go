@@ -72,12 +72,13 @@ func TestTypedAdviceWidensANarrowColumn(t *testing.T) {
 func TestTypedTablesAreTriedAtTheStart(t *testing.T) {
 	r := newTypedRig(t, "upsert")
 	for sql, words := range map[string]string{
-		"alter table $T set unlogged":                     "unlogged",
-		"alter table $T_refused set unlogged":             "unlogged",
-		"alter table $T_refused drop payload":             "twg cannot use",
-		"alter table $T_refused add more text not null":   "twg cannot use",
-		"drop table $T_deleted; select 1 into $T_deleted": "twg cannot use",
-		"drop table $T; create view $T as select":         "not a table",
+		"alter table $T set unlogged":                                    "unlogged",
+		"alter table $T_refused set unlogged":                            "unlogged",
+		"alter table $T_refused drop payload":                            "twg cannot use",
+		"alter table $T_refused alter timestamp_ms type date using null": "twg cannot use",
+		"alter table $T_refused add more text not null":                  "twg cannot use",
+		"drop table $T_deleted; select 1 into $T_deleted":                "twg cannot use",
+		"drop table $T; create view $T as select":                        "not a table",
 	} {
 		r.sub(sql, func(r *typedRig) {
 			r.start()

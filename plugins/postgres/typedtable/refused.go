@@ -67,9 +67,11 @@ func (w *Writer) keep(ctx context.Context, refusals []refusal) error {
 }
 
 // queueRefused allows for a record that is there from before a table was filled anew.
+// The casts leave it to the server to report a column of another type.
 func (t *target) queueRefused(b *pgx.Batch, r *sdk.RefusedRecord) {
 	s, rec := r.Stream, r.Record
-	b.Queue("insert into "+t.refused+" ("+refusedColumns+`) values ($1, $2, $3, $4, $5, $6, $7, $8, now(), $9, $10, $11, $12, $13, $14::bytea, $15::bytea[], $16::bytea)
+	b.Queue("insert into "+t.refused+" ("+refusedColumns+`)
+		values ($1::uuid, $2, $3, $4, $5::integer, $6::bigint, $7::bigint, $8::smallint, now(), $9, $10, $11, $12, $13, $14::bytea, $15::bytea[], $16::bytea)
 		on conflict (_twg_record_id) do update set (refused_at, contract, contract_version, reason, rule, detail) = (now(), $9, $10, $11, $12, $13)`,
 		r.ID, s.Cluster, s.Topic, s.Incarnation, s.Partition, rec.Position, rec.TimestampMS, int16(rec.TimestampKind),
 		t.contract.Name, t.contract.Version, string(r.Reason), r.Rule, r.Detail, rec.Key, headerArray(rec.Headers), rec.Value,
