@@ -126,7 +126,7 @@ tests:
           - {labels: '{alertname="TwgAlarm"}', value: 1}
           - {labels: '{alertname="TwgRecordsSetAside"}', value: 1}
 
-  - name: transactions overlap, and then one hangs
+  - name: a source that waits moves on, until one stream stops
     interval: 1m
     input_series:
       - series: 'twg_source_waiting_seconds{instance="a",pipeline="p"}'

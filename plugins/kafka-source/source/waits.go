@@ -1,14 +1,8 @@
 package source
 
 import (
-	"cmp"
-	"context"
-	"fmt"
-	"slices"
 	"sync"
 	"time"
-
-	"github.com/twg-io/twg/sdk"
 )
 
 // subject names what is waited for. The host hears of one wait of each kind.
@@ -113,49 +107,4 @@ func (ws *waits) byKind() map[string][]wait {
 		}
 	}
 	return kinds
-}
-
-// summarize lets the oldest wait of a kind speak for all.
-func summarize(kind string, list []wait) sdk.Wait {
-	oldest := slices.MinFunc(list, func(a, b wait) int { return a.since.Compare(b.since) })
-	w := sdk.Wait{Key: kind, Reason: oldest.reason}
-	if len(list) > 1 {
-		w.Reason += fmt.Sprintf("; %d more like it", len(list)-1)
-	}
-	if until := cmp.Or(oldest.until, oldest.since.Add(oldest.limit)); until.After(time.Now()) {
-		w.Until = until
-	}
-	return w
-}
-
-// waitListener hears of waits: sdk.Waiting and sdk.DoneWaiting.
-type waitListener struct {
-	waiting func(sdk.Wait)
-	done    func(key string)
-}
-
-const reportWaitsEvery = 250 * time.Millisecond
-
-// report tells the listener what has changed, until ctx ends.
-func (ws *waits) report(ctx context.Context, to waitListener) {
-	told := make(map[string]sdk.Wait)
-	for pause(ctx, reportWaitsEvery) {
-		to.update(told, ws.byKind())
-	}
-	to.update(told, nil)
-}
-
-func (l waitListener) update(told map[string]sdk.Wait, now map[string][]wait) {
-	for kind := range told {
-		if now[kind] == nil {
-			delete(told, kind)
-			l.done(kind)
-		}
-	}
-	for kind, list := range now {
-		if w := summarize(kind, list); w != told[kind] {
-			told[kind] = w
-			l.waiting(w)
-		}
-	}
 }
