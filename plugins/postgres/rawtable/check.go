@@ -15,7 +15,8 @@ func describe(ctx context.Context, conn *pgx.Conn, oid uint32) (*Table, error) {
 	t, b := &Table{OID: oid, name: make(pgx.Identifier, 2)}, &pgx.Batch{}
 	b.Queue(relationSQL, oid).QueryRow(t.readRelation)
 	queueWritable(b, oid, Insert, Select)
-	b.Queue(columnsSQL, oid, true).Query(checkColumns)
+	b.Queue(columnsSQL, oid).Query(checkColumns)
+	b.Queue(unfilledDomainSQL, oid).QueryRow(t.readUnfilledDomain)
 	b.Queue(keySQL, oid).QueryRow(checkKey)
 	return t, conn.SendBatch(ctx, b).Close()
 }

@@ -19,30 +19,17 @@ func TestATypedTableNeedsADefaultForARequiredDomain(t *testing.T) {
 	}
 }
 
-func TestARawTableNeedsADefaultForARequiredDomain(t *testing.T) {
+func TestARawTablesRequiredDomainRejectsNoRows(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, shared)
+	e := r.acquire(r.sink(), "one", streamA)[0]
+	r.exec(requiredDomain + "; alter table raw add team label, add teams label[], add constraint odd check (position <> 15)")
 	s := r.sink()
-	e := r.acquire(s, "one", streamA)[0]
-	r.exec(requiredDomain + "; alter table raw add team label, add teams label[], add size int not null generated always as (partition + 1) stored")
-	_, err := r.tryOpen(s)
-	wantFatal(t, err, `column "team" is not null, has no default`)
-	r.exec("alter domain label set default 'ops'")
-	r.open(s).deliver(span(t, e, 0, 10))
-}
-
-func TestATriggerFillsARawTablesDomainUntilARowIsRefused(t *testing.T) {
-	t.Parallel()
-	r := newRig(t, shared)
-	s := r.sink()
-	e := r.acquire(s, "one", streamA)[0]
-	r.exec(requiredDomain + `; alter table raw add team label, add check (position <> 15);
-		create function fill() returns trigger language plpgsql as $$begin new.team = 'ops'; return new; end$$;
-		create trigger fill before insert on raw for each row execute function fill()`)
 	ses := r.open(s)
+	waits.await(t, `column "team" of public.raw has a domain that is not null`)
 	ses.deliver(span(t, e, 0, 10))
 	seq := ses.send(span(t, e, 10, 20))
-	wantFatal(t, ses.failure(), `column "team" is not null, has no default`)
+	wantFatal(t, ses.failure(), `column "team" has a domain that is not null`)
 	if said := ses.said(seq); len(said) > 0 {
 		t.Errorf("answered %+v", said)
 	}

@@ -101,7 +101,7 @@ func (c *config) open(ctx context.Context) (*opened, error) {
 		pgdial.Discard(conn)
 		return nil, fmt.Errorf("prepare %s: %w", c.dial.TargetOf(o.conn), err)
 	}
-	c.warnOfNamesake(ctx, o)
+	c.warnOnce(ctx, o)
 	return o, nil
 }
 
