@@ -62,6 +62,7 @@ func (c *zoneCache) load(name string) (*time.Location, error) {
 	if zone := c.byName[name]; zone != nil {
 		return zone, nil
 	}
+	name = strings.Clone(name) // or it could keep a record's whole text alive
 	zone, err := time.LoadLocation(name)
 	if err != nil {
 		return nil, fmt.Errorf("unknown time zone %.60q", name)
