@@ -34,3 +34,17 @@ func TestARawTablesRequiredDomainRejectsNoRows(t *testing.T) {
 		t.Errorf("answered %+v", said)
 	}
 }
+
+func TestADefaultFillsARawTablesRequiredDomain(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, shared)
+	s := r.sink()
+	e := r.acquire(s, "one", streamA)[0]
+	r.exec(requiredDomain + `; alter domain label set default 'ops';
+		alter table raw add team label, add site required default 'here', add sites required[], add check (position <> 15)`)
+	ses := r.open(s)
+	out := ses.answer(ses.send(span(t, e, 0, 20)), 1)
+	if got, filled := refusals(out[0]), r.number("select count(*) from raw where team = 'ops' and site = 'here'"); got != "[15]" || filled != 19 {
+		t.Errorf("refused %s and filled %d rows", got, filled)
+	}
+}
