@@ -21,6 +21,8 @@ func (d *Dialer) explain(err error) error {
 		err = fmt.Errorf("the server takes no writes; name the primary in dsn, or check for an unfinished recovery or default_transaction_read_only: %w", err)
 	} else if pgconn.Timeout(err) || errors.Is(err, context.DeadlineExceeded) {
 		err = fmt.Errorf("nobody answers in time; check the address, firewalls and a pooler's pool_size: %w", err)
+	} else if missing := d.dsn.missingPassword(err); missing != "" {
+		err = fmt.Errorf("%s: %w", missing, err)
 	} else if invalid := d.invalidCertificate(time.Now()); invalid != "" {
 		err = fmt.Errorf("%s: %w", invalid, err)
 	}

@@ -71,14 +71,18 @@ func TestLoginFilesAreReadAgain(t *testing.T) {
 		{func() { put("ca", newServer); put("client", oldClient) }, "/client expired on 2020-02-03T04:05:06Z"},
 		{func() { os.Remove(filepath.Join(dir, "client")) }, "/client: no such file"},
 		{func() { put("client", slices.Concat(pem.EncodeToMemory(oldKey), newClient)) }, "/client does not match the key"},
-		{func() { put("client", newClient) }, "28P01"},
+		{func() { put("client", newClient) }, "/twg: failed to connect to `user=anna"}, // a wrong password needs no explaining
+		{func() {}, "28P01"},
+		{func() { put("pass", []byte("*:*:*:ben:new")) }, "/pass has no line for"},
+		{func() { os.Remove(filepath.Join(dir, "pass")) }, "/pass: no such file"},
+		{func() { t.Setenv("PGPASSFILE", ""); t.Setenv("HOME", dir) }, "no password was given"},
 	} {
 		step.do()
 		if _, err := d.Connect(t.Context()); sdk.KindOf(err) != sdk.KindRetryable || !strings.Contains(err.Error(), step.want) {
 			t.Fatalf("%v, want %q", err, step.want)
 		}
 	}
-	put("pass", []byte("*:*:*:anna:new"))
+	t.Setenv("PGPASSFILE", put("pass", []byte("*:*:*:anna:new")))
 	conn, err := d.Connect(t.Context())
 	must(t, err)
 	Discard(conn)
