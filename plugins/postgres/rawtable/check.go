@@ -16,7 +16,6 @@ func describe(ctx context.Context, conn *pgx.Conn, oid uint32) (*Table, error) {
 	b.Queue(relationSQL, oid).QueryRow(t.readRelation)
 	queueWritable(b, oid, Insert, Select)
 	b.Queue(columnsSQL, oid).Query(checkColumns)
-	b.Queue(unfilledDomainSQL, oid).QueryRow(t.readUnfilledDomain)
 	b.Queue(keySQL, oid).QueryRow(checkKey)
 	return t, conn.SendBatch(ctx, b).Close()
 }

@@ -25,8 +25,6 @@ type Table struct {
 	Partitioned bool
 	// RowSecurity says that policies apply to our role, which rules out COPY.
 	RowSecurity bool
-	// UnfilledDomain names a column without a default whose domain is not null, if there is one.
-	UnfilledDomain string
 
 	name pgx.Identifier // schema and table
 	sql  string         // the same, quoted

@@ -8,16 +8,20 @@ import (
 
 func (c *config) warnOnce(ctx context.Context, o *opened) {
 	if _, known := c.found.Swap(o.name, true); !known {
+		defer c.dial.Watch(ctx, o.conn)()
 		c.warnOfNamesake(ctx, o)
-		o.warnOfDomain()
+		o.warnOfDomain(ctx)
 	}
 }
 
 // warnOfDomain does not refuse: such a table works until rows have to be staged.
-func (o *opened) warnOfDomain() {
-	if o.table != nil && o.table.UnfilledDomain != "" {
-		slog.Warn(fmt.Sprintf("column %q of %s has a domain that is not null; give the column a default. "+
-			"Until then it gets nulls unless a trigger fills it, and a row that is refused or repeated stops the sink", o.table.UnfilledDomain, o.name))
+func (o *opened) warnOfDomain(ctx context.Context) {
+	if o.table == nil {
+		return
+	}
+	if column, _ := o.table.UnfilledDomain(ctx, o.conn); column != "" {
+		slog.Warn(fmt.Sprintf("column %q of %s has a domain that takes no null; give the column a default. "+
+			"Until then it gets nulls unless a trigger fills it, and a row that is refused or repeated stops the sink", column, o.name))
 	}
 }
 
@@ -26,7 +30,6 @@ func (c *config) warnOfNamesake(ctx context.Context, o *opened) {
 	if len(c.name) > 1 {
 		return
 	}
-	defer c.dial.Watch(ctx, o.conn)()
 	if other, err := o.store.Namesake(ctx, o.conn, c.name[0]); err == nil && other != "" {
 		slog.Warn(fmt.Sprintf("the search path leads to %s, which starts without positions. If this sink wrote to %s until now, write table = %[2]q", o.name, other))
 	}

@@ -35,7 +35,6 @@ type column struct {
 	name, declared                 string
 	typ                            copyvalue.Type
 	notNull, hasDefault, generated bool
-	domainNotNull                  bool
 	// folded says that its collation or operator can take different texts for equal.
 	folded bool
 	// collate is the clause of a key whose index has another collation.
@@ -122,7 +121,7 @@ const columnsSQL = `with recursive walk (attnum, depth, type, modifier) as (
 		select attnum, depth + (typtype <> 'd')::integer, case typtype when 'd' then typbasetype else typelem end, greatest(modifier, typtypmod)
 		from walk join pg_type t on t.oid = type where typtype = 'd' or typcategory = 'A' and depth = 0)
 	select depth > 0, attname::text, format_type(atttypid, atttypmod), attnotnull,
-		` + rawtable.DomainNotNullSQL + `, ` + rawtable.HasDefaultSQL + `, attgenerated <> '',
+		` + rawtable.HasDefaultSQL + `, attgenerated <> '',
 		coalesce((select not collisdeterministic from pg_collation where oid = attcollation), false),
 		type, format_type(type, -1), modifier, typcategory::text, typelem
 	from walk join pg_type t on t.oid = type join pg_attribute using (attnum)
@@ -131,7 +130,7 @@ const columnsSQL = `with recursive walk (attnum, depth, type, modifier) as (
 func (r *relation) readColumns(rows pgx.Rows) error {
 	var c column
 	var isElem bool
-	_, err := pgx.ForEachRow(rows, []any{&isElem, &c.name, &c.declared, &c.notNull, &c.domainNotNull, &c.hasDefault, &c.generated, &c.folded,
+	_, err := pgx.ForEachRow(rows, []any{&isElem, &c.name, &c.declared, &c.notNull, &c.hasDefault, &c.generated, &c.folded,
 		&c.typ.OID, &c.typ.Name, &c.typ.Modifier, &c.typ.Category, &c.typ.ElemOID}, func() error {
 		if isElem {
 			r.columns[len(r.columns)-1].typ.Elem = new(c.typ)

@@ -70,7 +70,7 @@ func (w *Writer) open(ctx context.Context, t *target) error {
 	if err := w.exec(ctx, "set local lock_timeout = '2s'"); err != nil {
 		return err
 	}
-	for _, step := range []func(context.Context, *target) error{w.migrate, w.examine, w.checkKey, w.readCascades, w.prepare, w.tryRefused, w.tryDeleted, w.warnIfReplaced} {
+	for _, step := range []func(context.Context, *target) error{w.migrate, w.examine, w.checkDomains, w.checkKey, w.readCascades, w.prepare, w.tryRefused, w.tryDeleted, w.warnIfReplaced} {
 		if err := step(ctx, t); err != nil {
 			return err
 		}

@@ -138,11 +138,7 @@ func (t *target) bindOrigins() (problems []string) {
 // unfilled finds the columns for whose sake every row would be refused.
 func (t *target) unfilled() (problems []string) {
 	for _, c := range t.unwritten() {
-		switch {
-		case c.hasDefault:
-		case c.domainNotNull: // INSERT checks it before any trigger runs
-			problems = append(problems, fmt.Sprintf("Column %s has the domain %s, which is not null. Give the column a default, or add it to the contract.", quote(c.name), c.declared))
-		case c.notNull && !t.rel.triggered:
+		if c.notNull && !c.hasDefault && !t.rel.triggered {
 			problems = append(problems, t.advise(&c, "is not null, has no default and is not in the contract", "drop not null"))
 		}
 	}
