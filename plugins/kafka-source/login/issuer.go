@@ -28,9 +28,7 @@ type issuer struct {
 }
 
 const (
-	// assumedLifetime is that of a token whose issuer names none.
-	assumedLifetime = time.Minute
-	askAgainAfter   = time.Second
+	askAgainAfter = time.Second
 	// doubtFor is how long logins may fail before the token is taken for revoked. A
 	// mechanism is not told of every refusal, so the lack of a success stands for one.
 	doubtFor = 10 * time.Second
@@ -76,10 +74,7 @@ func (i *issuer) renew(ctx context.Context) {
 		i.fail(tokenError(err))
 		return
 	}
-	life := assumedLifetime
-	if !t.Expiry.IsZero() {
-		life = time.Until(t.Expiry)
-	}
+	life := lifetime(t)
 	i.current, i.failure = t.AccessToken, nil
 	i.expires, i.askAt = i.now().Add(life), i.now().Add(life/4*3)
 }
