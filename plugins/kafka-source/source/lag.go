@@ -98,7 +98,7 @@ func unanswered(answers map[partition]answer) map[string]string {
 	for p, a := range answers {
 		if n, seen := first[p.topic]; a.err != nil && (!seen || p.num < n) {
 			first[p.topic] = p.num
-			why[p.topic] = fmt.Sprintf("no broker answers for partition %d: %s", p.num, a.err)
+			why[p.topic] = fmt.Sprintf("the brokers of partition %d %s", p.num, failureOf(a.err))
 		}
 	}
 	return why

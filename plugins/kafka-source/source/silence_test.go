@@ -40,6 +40,14 @@ func TestSilenceIsTold(t *testing.T) {
 	h.until("word that the topic is there again", func() bool { return h.topics[len(h.topics)-1][0] == there })
 }
 
+func TestARefusedLoginIsNotCalledSilence(t *testing.T) {
+	for err, want := range map[error]string{kerr.SaslAuthenticationFailed: "refuses the credentials", net.ErrClosed: "do not answer"} {
+		if got := unanswered(map[partition]answer{{"t", 1}: {err: err}})["t"]; !strings.Contains(got, want) {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
+
 // One broker of several is away: the host is told so of the topics of which it
 // leads a partition, without a pause, until it answers.
 func TestOneBrokerIsSilent(t *testing.T) {

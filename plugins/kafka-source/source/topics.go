@@ -64,10 +64,18 @@ func (r *reader) answered(err error) {
 	silent := make(map[string]string)
 	if err != nil {
 		for _, topic := range r.topicNames(r.cluster.current(), nil) {
-			silent[topic] = "the brokers " + strings.Join(r.set.Brokers, ", ") + " do not answer: " + err.Error()
+			silent[topic] = "the brokers " + strings.Join(r.set.Brokers, ", ") + " " + failureOf(err)
 		}
 	}
 	r.tellSilent(silent)
+}
+
+// failureOf does not call a refusal silence.
+func failureOf(err error) string {
+	if rule := ruleFor(err); rule != outage {
+		return "cannot be used: " + err.Error() + rule.hint()
+	}
+	return "do not answer: " + err.Error()
 }
 
 // tellSilent tells the host of which topics not all can be read, as a broker does
