@@ -48,7 +48,7 @@ func (a adapter) adapt(m, reader *Message) {
 	inPlace := make([]*Message, len(m.fields))
 	if reader != nil && (reader.known == nil || m.wraps()) {
 		for _, wanted := range reader.fields {
-			if i := m.counterpart(wanted); i >= 0 {
+			if i := m.counterpart(wanted, reader); i >= 0 {
 				inPlace[i] = wanted.message
 				m.fields[i].readAs(wanted)
 			} else if !wanted.required {
@@ -77,16 +77,17 @@ func isText(k protoreflect.Kind) bool {
 
 // counterpart is the index of a wanted field, or -1. It goes by name before number,
 // because Kafka Connect numbers a table's columns anew when one is dropped.
-func (m *Message) counterpart(wanted field) int {
-	if same := m.desc.Fields().ByName(wanted.desc.Name()); same != nil {
-		return same.Index()
+func (m *Message) counterpart(wanted field, reader *Message) int {
+	if i, ok := m.byName[wanted.name]; ok {
+		return i
 	}
-	if i, ok := m.byNumber[wanted.desc.Number()]; ok && m.fields[i].renamedTo(wanted) {
+	if i, ok := m.byNumber[wanted.desc.Number()]; ok && m.fields[i].renamedTo(wanted, reader) {
 		return int(i)
 	}
 	return -1
 }
 
-func (f *field) renamedTo(wanted field) bool {
-	return wanted.desc.ContainingMessage().Fields().ByName(f.desc.Name()) == nil && wireTypes[f.kind] == wireTypes[wanted.kind]
+func (f *field) renamedTo(wanted field, reader *Message) bool {
+	_, kept := reader.byName[fieldName(f.desc)]
+	return !kept && wireTypes[f.kind] == wireTypes[wanted.kind]
 }

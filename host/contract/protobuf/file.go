@@ -16,7 +16,7 @@ import (
 // File is a compiled .proto file. It does not change.
 type File struct {
 	desc protoreflect.FileDescriptor
-	// messages has those of the file, and the imported ones that they use.
+	// messages has those of the file and its imports.
 	messages map[protoreflect.FullName]*Message
 }
 
@@ -57,7 +57,7 @@ func planUnchecked(desc protoreflect.FileDescriptor) (_ *File, err error) {
 
 // Select returns the message of a full name, or the first one without a name.
 func (f *File) Select(name string) (*Message, error) {
-	if f.desc.Messages().Len() == 0 {
+	if name == "" && f.desc.Messages().Len() == 0 {
 		return nil, errors.New("the schema has no message")
 	}
 	if name == "" {

@@ -11,6 +11,7 @@ type Message struct {
 	desc     protoreflect.MessageDescriptor
 	fields   []field
 	byNumber map[protowire.Number]int32
+	byName   map[string]int
 	oneofs   int
 	// known is set for a message that stands for a simpler value.
 	known *wellKnown
@@ -33,11 +34,20 @@ type field struct {
 	retyped bool
 }
 
-type planner struct{ file *File }
+type planner struct {
+	file       *File
+	extensions extensions
+}
 
 func plan(desc protoreflect.FileDescriptor) *File {
-	p := planner{&File{desc: desc, messages: map[protoreflect.FullName]*Message{}}}
-	p.all(desc.Messages())
+	p := planner{&File{desc: desc, messages: map[protoreflect.FullName]*Message{}}, extensions{}}
+	files := withImports(desc)
+	for _, f := range files {
+		p.extensions.collect(f)
+	}
+	for _, f := range files {
+		p.all(f.Messages())
+	}
 	return p.file
 }
 
@@ -53,18 +63,25 @@ func (p planner) message(desc protoreflect.MessageDescriptor) *Message {
 	if m := p.file.messages[name]; m != nil {
 		return m
 	}
-	m := &Message{Name: string(name), desc: desc, byNumber: map[protowire.Number]int32{}, known: recognize(desc)}
+	m := &Message{Name: string(name), desc: desc, byNumber: map[protowire.Number]int32{}, byName: map[string]int{}, known: recognize(desc)}
 	p.file.messages[name] = m
 	for i := range desc.Fields().Len() {
-		f := p.field(desc.Fields().Get(i))
-		m.fields, m.byNumber[f.desc.Number()], m.oneofs = append(m.fields, f), int32(i), max(m.oneofs, f.oneof)
+		m.add(p.field(desc.Fields().Get(i)))
+	}
+	for _, x := range p.extensions.of(desc) {
+		m.add(p.field(x))
 	}
 	return m
 }
 
+func (m *Message) add(f field) {
+	m.byNumber[f.desc.Number()], m.byName[f.name] = int32(len(m.fields)), len(m.fields)
+	m.fields, m.oneofs = append(m.fields, f), max(m.oneofs, f.oneof)
+}
+
 func (p planner) field(desc protoreflect.FieldDescriptor) field {
 	f := field{
-		desc: desc, name: string(desc.Name()), kind: desc.Kind(), isMap: isMap(desc),
+		desc: desc, name: fieldName(desc), kind: desc.Kind(), isMap: isMap(desc),
 		repeated: desc.Cardinality() == protoreflect.Repeated, required: desc.Cardinality() == protoreflect.Required,
 	}
 	if oneof := desc.ContainingOneof(); oneof != nil && !oneof.IsSynthetic() {
