@@ -19,6 +19,7 @@ var registryAttributes = []attribute[*spec.Registry]{
 	textAttribute("ca_file", func(r *spec.Registry) *string { return &r.CAFile }),
 	textAttribute("cert_file", func(r *spec.Registry) *string { return &r.CertFile }),
 	textAttribute("key_file", func(r *spec.Registry) *string { return &r.KeyFile }),
+	{"avro_references", cty.String, "", setAvroReferences},
 }
 
 // passwordName is, like tokenName, an attribute whose text no diagnostic shows.
@@ -36,6 +37,13 @@ func setRegistryURL(r *spec.Registry, v cty.Value) error {
 		return errors.New(`Write the registry's address with http:// or https://, like "https://registry:8081".`)
 	case u.User != nil:
 		return errors.New("Take the login out of the address, and set username and password.")
+	}
+	return nil
+}
+
+func setAvroReferences(r *spec.Registry, v cty.Value) error {
+	if r.AvroReferences = v.AsString(); r.AvroReferences != "first" && r.AvroReferences != "last" {
+		return errors.New(`Write "first" or "last".`)
 	}
 	return nil
 }

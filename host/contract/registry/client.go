@@ -4,7 +4,6 @@ package registry
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 
@@ -26,12 +25,8 @@ type Schema struct {
 	ID, Version int
 	Format      spec.Format
 	Text        string
-	// References are ordered so that each follows those it depends on.
-	References []Reference
+	References  []*Reference
 }
-
-// Reference is a schema under the name by which another one imports it.
-type Reference struct{ Name, Text string }
 
 var formats = map[sr.SchemaType]spec.Format{sr.TypeAvro: spec.Avro, sr.TypeProtobuf: spec.Protobuf, sr.TypeJSON: spec.JSON}
 
@@ -83,45 +78,11 @@ func (c *Client) BySubject(ctx context.Context, subject string, version int) (*S
 }
 
 func (c *Client) complete(ctx context.Context, found sr.SubjectSchema) (*Schema, error) {
-	w := referenceWalk{api: c.api, seen: map[sr.SchemaReference]bool{}}
+	w := referenceWalk{api: c.api, seen: map[sr.SchemaReference]*Reference{}}
 	// Old records outlive the soft deletion of what their schema refers to.
-	if err := w.follow(sr.WithParams(ctx, sr.ShowDeleted), found.Schema); err != nil {
+	refs, err := w.follow(sr.WithParams(ctx, sr.ShowDeleted), "", found.Schema)
+	if err != nil {
 		return nil, err
 	}
-	return &Schema{ID: found.ID, Version: found.Version, Format: formats[found.Type], Text: found.Schema.Schema, References: w.found}, nil
-}
-
-type referenceWalk struct {
-	api   *sr.Client
-	seen  map[sr.SchemaReference]bool
-	found []Reference
-	bytes int
-}
-
-func (w *referenceWalk) follow(ctx context.Context, s sr.Schema) error {
-	if s.Schema == "" {
-		return errors.New("the answer holds no schema")
-	}
-	if w.bytes += len(s.Schema); w.bytes > maxBytes || len(w.seen) > maxReferences {
-		return fmt.Errorf("the schema has more than %d references or %d MiB", maxReferences, maxBytes>>20)
-	}
-	for _, ref := range s.References {
-		if err := w.add(ctx, ref); err != nil {
-			return fmt.Errorf("reference %q: %w", ref.Name, err)
-		}
-	}
-	return nil
-}
-
-func (w *referenceWalk) add(ctx context.Context, ref sr.SchemaReference) error {
-	if w.seen[ref] {
-		return nil
-	}
-	w.seen[ref] = true
-	s, err := w.api.SchemaByVersion(ctx, ref.Subject, ref.Version)
-	if err == nil {
-		err = w.follow(ctx, s.Schema)
-	}
-	w.found = append(w.found, Reference{ref.Name, s.Schema.Schema})
-	return err
+	return &Schema{ID: found.ID, Version: found.Version, Format: formats[found.Type], Text: found.Schema.Schema, References: refs}, nil
 }

@@ -45,8 +45,9 @@ func TestReferencesComeOnceAndInOrder(t *testing.T) {
 		}
 		fake.Register(names[0], s)
 	}
+	is := func(r *Reference, name string) bool { return r.Name == name && r.Text == strings.ToUpper(name) }
 	s, err := ask(t, nowhere, &fake)
-	if err != nil || s.Format != spec.Protobuf || !slices.Equal(s.References, []Reference{{"a/b c", "A/B C"}, {"left", "LEFT"}, {"right", "RIGHT"}}) {
+	if err != nil || s.Format != spec.Protobuf || !slices.EqualFunc(s.Resolve(First), []string{"a/b c", "left", "right"}, is) {
 		t.Fatal(s, err)
 	}
 }

@@ -24,6 +24,7 @@ const (
 // catalog has the schemas of one registry that records have named so far.
 type catalog struct {
 	client *registry.Client
+	choice registry.Choice
 
 	mu      sync.Mutex
 	entries map[registry.ID]entry
@@ -76,7 +77,7 @@ func (c *catalog) fetch(ctx context.Context, id registry.ID) error {
 	if err != nil {
 		return err
 	}
-	switch s, err := parseRegistered(ctx, found); {
+	switch s, err := parseRegistered(ctx, found, c.choice); {
 	case err == nil:
 		c.put(id, entry{schema: s})
 	case ctx.Err() != nil:

@@ -118,7 +118,7 @@ func (l *loader) connect(_ context.Context, c *spec.Contract, r *reading) error 
 		if err != nil {
 			return problem(c, "registry", "Unusable registry", err.Error())
 		}
-		l.catalogs[*settings] = &catalog{client: client, entries: map[registry.ID]entry{}}
+		l.catalogs[*settings] = &catalog{client: client, choice: registry.Choice(settings.AvroReferences), entries: map[registry.ID]entry{}}
 	}
 	r.catalog = l.catalogs[*settings]
 	return nil

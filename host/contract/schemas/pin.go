@@ -47,7 +47,7 @@ func (l *loader) pin(ctx context.Context, c *spec.Contract, r *reading) error {
 	if err != nil {
 		return err
 	}
-	if r.value.schema, err = parseRegistered(ctx, found); err != nil {
+	if r.value.schema, err = parseRegistered(ctx, found, r.catalog.choice); err != nil {
 		return problem(c, "subject", "Invalid schema", fmt.Sprintf("Version %d of %q: %v", found.Version, subject, err))
 	}
 	r.catalog.put(registry.ID{Number: found.ID}, entry{schema: r.value.schema})

@@ -14,16 +14,11 @@ import (
 	"github.com/twg-io/twg/host/contract/avro"
 	"github.com/twg-io/twg/host/contract/jsonschema"
 	"github.com/twg-io/twg/host/contract/protobuf"
-	"github.com/twg-io/twg/host/contract/registry"
 	"github.com/twg-io/twg/host/contract/spec"
 	"github.com/twg-io/twg/sdk"
 )
 
-const (
-	maxFileBytes = 16 << 20
-	// registeredName stands for the file name that a registered schema lacks.
-	registeredName = "schema"
-)
+const maxFileBytes = 16 << 20
 
 // schema is parsed, and has the one field that belongs to its format.
 type schema struct {
@@ -81,22 +76,11 @@ func parseAvro(names []string, read func(string) (string, error)) (s *avro.Schem
 	return s, nil
 }
 
-func parseRegistered(ctx context.Context, r *registry.Schema) (*schema, error) {
-	var names []string
-	texts := map[string]string{registeredName: r.Text}
-	for i, ref := range r.References {
-		if r.Format == spec.Avro { // whose references go by the names inside them
-			ref.Name = fmt.Sprint(i)
-		}
-		names, texts[ref.Name] = append(names, ref.Name), ref.Text
-	}
-	return parse(ctx, r.Format, append(names, registeredName), func(name string) (string, error) {
-		if text, ok := texts[name]; ok {
-			return text, nil
-		}
-		return "", fmt.Errorf("%q is not among the schema's references", name)
-	})
-}
+// notFound is about a schema that another one refers to.
+type notFound struct{ name, where string }
+
+func (e notFound) Error() string { return fmt.Sprintf("%q is %s", e.name, e.where) }
+func (notFound) Unwrap() error   { return fs.ErrNotExist }
 
 func parseFile(ctx context.Context, format spec.Format, path string) (*schema, error) {
 	return parse(ctx, format, []string{path}, func(name string) (string, error) {
@@ -116,7 +100,7 @@ func readImport(importer, name string) (string, error) {
 			return text, err
 		}
 	}
-	return "", fmt.Errorf("%q is neither beside the file nor in a directory above it", name)
+	return "", notFound{name, "neither beside the file nor in a directory above it"}
 }
 
 func readFile(path string) (string, error) {

@@ -124,6 +124,8 @@ type Registry struct {
 	Name, URL                 string
 	Username, Password, Token string
 	CAFile, CertFile, KeyFile string
+	// AvroReferences is "first", "last" or empty: which of two versions of a reference producers use.
+	AvroReferences string
 }
 
 // Routes name the contracts of each topic, in the order in which they are tried.
