@@ -15,7 +15,7 @@ const confirmSQL = "select from {streams} where target = $1 and current_setting(
 // Confirm returns once the synchronous standbys, if there are any, have all that was read before.
 func (st *Store) Confirm(ctx context.Context, conn *pgx.Conn) error {
 	if _, err := conn.Exec(ctx, st.t.expand(confirmSQL), st.target); err != nil {
-		return fmt.Errorf("wait for the synchronous standby: %w", err)
+		return fmt.Errorf("confirm that the server and any synchronous standby have the rows: %w", err)
 	}
 	return nil
 }

@@ -3,6 +3,7 @@
 package sink
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
@@ -139,6 +140,32 @@ func TestServerRestart(t *testing.T) {
 			t.Error(err)
 		}
 	}
+}
+
+func TestReadsLeaveAServerThatHasBecomeReadOnly(t *testing.T) {
+	t.Parallel()
+	server := ownServer(t)
+	r := newRig(t, server)
+	s := r.sink()
+	r.acquire(s, "one", streamA)
+	read := func() []error {
+		_, raw := s.Coverage(t.Context(), sdk.LaneRaw, nil)
+		_, lane := s.Coverage(t.Context(), "lake", nil)
+		_, replay := s.Replay(t.Context(), sdk.Window{Stream: streamA, Next: 10}, func(*sdk.Batch) error { return nil })
+		return []error{raw, lane, replay}
+	}
+	r.fatal(errors.Join(read()...))
+	r.fatal(server.ReadOnly(t.Context(), true))
+	for i, err := range read() {
+		if err == nil || sdk.KindOf(err) != sdk.KindRetryable || !strings.Contains(err.Error(), "has become read-only") {
+			t.Errorf("read %d: %v", i, err)
+		}
+	}
+	if s.raw.conn != nil || s.lanes.conn != nil || s.spare.take() != nil {
+		t.Error("a connection was kept")
+	}
+	r.fatal(server.ReadOnly(t.Context(), false))
+	r.fatal(errors.Join(read()...))
 }
 
 // After a fail-over a connection can be left at a server that is read-only.

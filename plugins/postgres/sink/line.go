@@ -37,11 +37,19 @@ func (s *Sink) call(ctx context.Context, l *line, f func(*opened) error) error {
 		if err = s.connect(ctx, cfg, l); err == nil {
 			err = l.use(ctx, func(o *opened) error {
 				defer cfg.dial.Watch(ctx, o.conn)()
-				return l.trouble.Note(advise(f(o)))
+				return l.trouble.Note(advise(o.onPrimary(ctx, f)))
 			})
 		}
 	}
 	return err
+}
+
+// onPrimary calls f, and fails if what that has read may be out of date.
+func (o *opened) onPrimary(ctx context.Context, f func(*opened) error) error {
+	if err := f(o); err != nil {
+		return err
+	}
+	return pgdial.StillWritable(ctx, o.conn)
 }
 
 // connect gives l a connection or a loan, unless it has one. Only raw's line makes

@@ -70,6 +70,9 @@ func (s *Sink) ReplayWindows(ctx context.Context, ws []sdk.Window, f func(*sdk.B
 func (s *Sink) replayOn(ctx context.Context, cfg *config, o *opened, ws []sdk.Window, f func(*sdk.Batch) error) ([]sdk.Span, error) {
 	unwatch := cfg.dial.Watch(ctx, o.conn)
 	read, err := o.replay(ctx, s.stall, ws, f)
+	if err == nil {
+		err = pgdial.StillWritable(ctx, o.conn)
+	}
 	unwatch()
 	if err != nil {
 		pgdial.Discard(o.conn)
