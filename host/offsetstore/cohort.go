@@ -19,30 +19,39 @@ func SkipsBacklog(a sdk.Assignment, cov *coverage.Set) bool {
 	return a.Cohort != "" && a.Initial != sdk.StartEarliest && a.Committed < 0 && cov != nil && !isKnown(cov)
 }
 
-// Incarnations are those that a store knows of each topic.
-type Incarnations map[topic]map[string]bool
+// Incarnations are those that a store knows, by the topic's name.
+type Incarnations map[string]map[incarnation]bool
 
-type topic struct{ cluster, name string }
+type incarnation struct{ cluster, id string }
 
 // IncarnationsOf collects those of the streams.
 func IncarnationsOf(streams []sdk.Stream) Incarnations {
 	known := Incarnations{}
 	for _, s := range streams {
-		t := topic{s.Cluster, s.Topic}
-		if known[t] == nil {
-			known[t] = map[string]bool{}
+		if known[s.Topic] == nil {
+			known[s.Topic] = map[incarnation]bool{}
 		}
-		known[t][Uncut(s.Incarnation)] = true
+		known[s.Topic][incarnation{s.Cluster, Uncut(s.Incarnation)}] = true
 	}
 	return known
 }
 
 // Recreated reports whether the topic of s has had another incarnation. An empty one may be any.
 func (known Incarnations) Recreated(s sdk.Stream) bool {
-	for other := range known[topic{s.Cluster, s.Topic}] {
-		if other != "" && s.Incarnation != "" && other != s.Incarnation {
+	for other := range known[s.Topic] {
+		if other.cluster == s.Cluster && other.id != "" && s.Incarnation != "" && other.id != s.Incarnation {
 			return true
 		}
 	}
 	return false
+}
+
+// OtherCluster names one that has a topic of the same name as s, if there is any.
+func (known Incarnations) OtherCluster(s sdk.Stream) (name string) {
+	for other := range known[s.Topic] {
+		if other.cluster != s.Cluster {
+			name = max(name, other.cluster)
+		}
+	}
+	return name
 }

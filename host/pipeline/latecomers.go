@@ -26,6 +26,9 @@ func (s *starter) findLatecomers(ctx context.Context) error {
 			s.assigned[i].Initial = sdk.StartEarliest
 			s.log.Warn("start applies only to the first run, which this stream was no part of; reading from its earliest record. To give that up, use twg reset --start latest on this partition alone",
 				"stream", a.Stream.String())
+		} else if other := known.OtherCluster(a.Stream); other != "" { // skipping a mirror's copies may be intended
+			s.log.Warn("the sink knows this topic from another cluster, and start skips its backlog on this one. To read that, use twg reset on the topic",
+				"stream", a.Stream.String(), "other_cluster", other)
 		}
 	}
 	return nil

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/hex"
 	"fmt"
+	"log/slog"
 	"maps"
 	"regexp"
 	"slices"
@@ -21,6 +22,7 @@ import (
 // methods may be called from any goroutine.
 type cluster struct {
 	client *kgo.Client
+	log    *slog.Logger
 	// Either names or pattern says which topics.
 	names   []string
 	pattern *regexp.Regexp
@@ -55,7 +57,7 @@ func (c *cluster) refresh(ctx context.Context) (map[string]error, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if resp.ClusterID != nil {
-		c.id = *resp.ClusterID
+		c.setID(*resp.ClusterID)
 	}
 	c.topics, c.deniedSince = topics, missingSince(c.deniedSince, missing, kerr.TopicAuthorizationFailed)
 	c.brokers = c.brokers[:0]
@@ -63,6 +65,14 @@ func (c *cluster) refresh(ctx context.Context) (map[string]error, error) {
 		c.brokers = append(c.brokers, b.NodeID)
 	}
 	return missing, nil
+}
+
+// setID is called with mu held.
+func (c *cluster) setID(id string) {
+	if c.id != "" && c.id != id {
+		c.log.Warn("brokers now leads to another cluster, whose topics count as created anew; what is unread in the old one stays there", "old_cluster", c.id, "cluster", id)
+	}
+	c.id = id
 }
 
 func (c *cluster) ask(ctx context.Context, names []string) (*kmsg.MetadataResponse, error) {

@@ -40,6 +40,7 @@ var (
 var rules = []*rule{
 	{forever, []error{kerr.RebalanceInProgress, kerr.IllegalGeneration, kerr.UnknownMemberID, kerr.MemberIDRequired, kerr.StaleMemberEpoch, kerr.FencedMemberEpoch}, "the group is changing"},
 	{forever, []error{kerr.UnknownServerError, kerr.BrokerNotAvailable, kerr.FencedLeaderEpoch, kerr.RebootstrapRequired}, "if it lasts, see the broker's log"},
+	{forever, []error{kerr.UnknownTopicID}, "the topic is new or gone; if it lasts, check that all addresses lead to one cluster, and restart twg"},
 	{forever, []error{kerr.OffsetOutOfRange}, "a gap is reported once the log's bounds or leader epochs confirm it"},
 	{forever, []error{kerr.InconsistentGroupProtocol}, "the group has members that share out its partitions in another way: name another group, or stop them; twg then skips what they have consumed, unless on_seek = \"ignore\""},
 	{forever, []error{kerr.GroupMaxSizeReached}, "the group is full: stop a member, or raise group.max.size"},

@@ -84,7 +84,7 @@ func open(set *Settings, log *slog.Logger, ev sdk.Events, listener waitListener)
 		set: set, log: log, events: ev,
 		table: newTable(), large: semaphore.NewWeighted(set.prefetch()), commits: newTurns(),
 		seeds:          newSeeds(set),
-		cluster:        &cluster{names: set.Topics, pattern: set.pattern(), denialPatience: set.denialPatience()},
+		cluster:        &cluster{log: log, names: set.Topics, pattern: set.pattern(), denialPatience: set.denialPatience()},
 		chunks:         make(chan chunk),
 		announceWanted: make(chan struct{}, 1),
 		metadataWanted: make(chan struct{}, 1),
