@@ -22,7 +22,7 @@ var stringFormats = map[string]sdk.Type{
 // Column is a column, without a name, for what the document of a name describes.
 // Read is asked for it and for those that it may refer to, and answers fs.ErrNotExist for others.
 func Column(name string, read func(name string) (string, error)) (sdk.Column, error) {
-	w := walk{documents: newDocuments(read)}
+	w := walk{documents: newDocuments(read), shapes: map[any]shape{}}
 	first, err := w.load(name, "")
 	if err != nil {
 		return sdk.Column{}, err
@@ -34,7 +34,7 @@ func Column(name string, read func(name string) (string, error)) (sdk.Column, er
 type walk struct {
 	documents
 	nesting derive.Nesting
-	steps   int
+	shapes  map[any]shape
 }
 
 func (w *walk) column(r rules) sdk.Column {
@@ -43,7 +43,8 @@ func (w *walk) column(r rules) sdk.Column {
 		s = s.and(w.shape(schema, 0))
 	}
 	s = s.settled()
-	c := sdk.Column{Type: derive.JSON, Nullable: s.allows("null") || len(s) == 0, Doc: r.first("description").Text()}
+	nullable := s.allows("null") || len(s) == 0 || slices.ContainsFunc(r.all("nullable"), isTrue)
+	c := sdk.Column{Type: derive.JSON, Nullable: nullable, Doc: r.first("description").Text()}
 	if delete(s, "null"); len(s) == 1 {
 		for kind, r := range s {
 			c.Type = w.columnType(kind, r)

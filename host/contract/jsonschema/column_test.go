@@ -60,6 +60,12 @@ var composed = map[string]string{
 	`{"type":"array","items":[` + str + `]}`:                                                        "list(json)",
 	`{"properties":{"$ref":` + str + `,"$id":` + str + `}}`:                                         "{$ref string?, $id string?}",
 	`{"allOf":[{"$ref":"#"},{"$ref":"#"}]}`:                                                         "json?",
+	`{"type":"array"}`:                                                                              "list(json)",
+	`{"$ref":"base","properties":{"id":{"nullable":true}}}`:                                         "{id int64?}",
+	`{"type":["object","null"],"allOf":[{"anyOf":[{"properties":{"x":{}}}]}]}`:                      "{x json?}?",
+	`{"properties":{"x":{}},"oneOf":[{"type":"object"},` + str + `]}`:                               "json",
+	`{"allOf":[` + strings.Repeat(`{"if":{}},`, maxRules) + `{"$ref":"base"}]}`:                     "{id int64}",
+	`{"allOf":[` + strings.Repeat(`{"$ref":"#"},`, 9) + `{"$ref":"base"}]}`:                         "{id int64}",
 }
 
 const base = `{"type":"object","required":["id"],"properties":{"id":` + integer + `}}`

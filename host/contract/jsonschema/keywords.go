@@ -1,29 +1,28 @@
 package jsonschema
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/twg-io/twg/host/contract/value"
 )
 
-// References can form a circle, or double with each hop.
-const maxHops, maxSteps = 32, 100_000
+// maxHops bounds a chain of references.
+const maxHops = 1000
 
-// shape reads the keywords that say what kind of value a schema allows.
+// shape reads the keywords that say what kind of value a schema allows. The result is shared.
 func (w *walk) shape(schema value.Value, hops int) shape {
-	if schema.Kind() == value.Bool && !schema.Bool() || isEmptyObject(schema.Field("not")) {
+	switch {
+	case schema.Kind() == value.Bool && !schema.Bool():
 		return shape{}
-	}
-	if w.steps++; schema.Kind() != value.Object || hops > maxHops || w.steps > maxSteps {
+	case schema.Kind() != value.Object || hops > maxHops:
 		return shapeOf(allKinds)
+	case w.shapes[&schema[0]] == nil:
+		w.shapes[&schema[0]] = shapeOf(allKinds) // for a circle of references
+		w.shapes[&schema[0]] = withStated(schema, w.composed(schema, hops+1))
 	}
-	s := w.composed(schema, hops+1)
-	if nullable := schema.Field("nullable"); nullable.Kind() == value.Bool && nullable.Bool() { // as in OpenAPI
-		s = s.settled()
-		s["null"] = nil
-	}
-	return s
+	return w.shapes[&schema[0]]
 }
 
 // composed puts what a schema inherits before its own, which is the order of the columns.
@@ -37,13 +36,35 @@ func (w *walk) composed(schema value.Value, hops int) shape {
 	for part := range schema.Field("allOf").Members() {
 		s = s.and(w.shape(part, hops))
 	}
-	s = s.and(shapeOf(own, schema))
+	s = s.and(shapeOf(own, ownRules(schema)...))
 	for _, keyword := range []string{"oneOf", "anyOf"} {
-		if branches := schema.Field(keyword); branches != nil && s.settled().allowsAll() {
+		if branches := schema.Field(keyword); branches != nil && s.allowsAll() {
 			s = s.and(w.either(branches, hops))
 		}
 	}
 	return s
+}
+
+// withStated keeps the kinds that a schema lists, which a part that was taken for an object would rule out.
+func withStated(schema value.Value, s shape) shape {
+	stated := shapeOf(texts(schema.Field("type")))
+	if isTrue(schema.Field("nullable")) { // as in OpenAPI
+		s, stated["null"] = s.settled(), nil
+	}
+	maps.Copy(stated, s)
+	return stated
+}
+
+// typeKeywords are those that shape a column's type beyond its kind.
+var typeKeywords = []string{"properties", "required", "items", "prefixItems", "format"}
+
+// ownRules leaves out a schema that only validates, of which an allOf may have hundreds.
+func ownRules(schema value.Value) rules {
+	isArray := slices.Contains(kinds(schema), "array") && schema.Field("type") != nil
+	if isArray || text(schema, "title") == value.ConnectDecimal || slices.ContainsFunc(typeKeywords, func(k string) bool { return schema.Field(k) != nil }) {
+		return rules{schema}
+	}
+	return nil
 }
 
 // ignoresBesideRef is true up to draft 7.
@@ -61,6 +82,8 @@ func (w *walk) either(branches value.Value, hops int) shape {
 
 func kinds(schema value.Value) []string {
 	switch kind := schema.Field("type"); {
+	case isEmptyObject(schema.Field("not")):
+		return nil
 	case kind.Kind() == value.String:
 		return known([]string{kind.Text()})
 	case kind != nil:
@@ -91,6 +114,8 @@ func known(kinds []string) []string {
 	}
 	return kinds
 }
+
+func isTrue(v value.Value) bool { return v.Kind() == value.Bool && v.Bool() }
 
 func isEmptyObject(v value.Value) bool { return v.Kind() == value.Object && len(v) == 1 }
 

@@ -2,6 +2,7 @@ package protobuf
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -45,12 +46,17 @@ func (a adapter) message(m, inPlace *Message) *Message {
 
 func (a adapter) adapt(m, reader *Message) {
 	m.fields = slices.Clone(m.fields)
+	if m.desc.ExtensionRanges().Len() > 0 {
+		m.byNumber, m.byName = maps.Clone(m.byNumber), maps.Clone(m.byName)
+	}
 	inPlace := make([]*Message, len(m.fields))
 	if reader != nil && (reader.known == nil || m.wraps()) {
 		for _, wanted := range reader.fields {
 			if i := m.counterpart(wanted, reader); i >= 0 {
 				inPlace[i] = wanted.message
 				m.fields[i].readAs(wanted)
+			} else if m.mayCarry(wanted) {
+				m.add(wanted)
 			} else if !wanted.required {
 				wanted.assumed = true
 				m.fields = append(m.fields, wanted)
@@ -60,6 +66,12 @@ func (a adapter) adapt(m, reader *Message) {
 	for i := range inPlace {
 		m.fields[i].message = a.message(m.fields[i].message, inPlace[i])
 	}
+}
+
+// mayCarry reports that a writer may have set an extension which its schema does not import.
+func (m *Message) mayCarry(wanted field) bool {
+	_, taken := m.byNumber[wanted.desc.Number()]
+	return wanted.desc.IsExtension() && !taken && m.desc.ExtensionRanges().Has(wanted.desc.Number())
 }
 
 // wraps reports that m stands for its only field.

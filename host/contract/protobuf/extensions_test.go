@@ -7,11 +7,12 @@ const extensible = proto2 + `package p; message M { optional int32 id = 1; exten
 func TestExtensionsAreFields(t *testing.T) {
 	const plain = `extend M { optional sint32 delay = 2; }`
 	for name, c := range map[string]struct{ writer, reader, want string }{
-		"declared":        {plain, plain, `{"id":1,"delay":-3}`},
-		"within a type":   {`message In {` + plain + `}`, "", `{"id":1,"In_delay":-3}`},
-		"a field's name":  {`extend M { optional sint32 id = 2; }`, "", `{"id":1,"2":[5]}`},
-		"one name, twice": {`message In {` + plain + `} extend M { optional bool In_delay = 3; }`, "", `{"id":1,"2":[5]}`},
-		"renamed":         {plain, `extend M { optional sint32 late = 2; repeated bool more = 3; }`, `{"id":1,"late":-3,"more":[]}`},
+		"declared":          {plain, plain, `{"id":1,"delay":-3}`},
+		"within a type":     {`message In {` + plain + `}`, "", `{"id":1,"In_delay":-3}`},
+		"a field's name":    {`extend M { optional sint32 id = 2; }`, "", `{"id":1,"2":[5]}`},
+		"one name, twice":   {`message In {` + plain + `} extend M { optional bool In_delay = 3; }`, "", `{"id":1,"2":[5]}`},
+		"only the reader's": {"", `extend M { optional sint32 delay = 2 [default = 7]; }`, `{"id":1,"delay":-3}`},
+		"renamed":           {plain, `extend M { optional sint32 late = 2; repeated bool more = 3; }`, `{"id":1,"late":-3,"more":[]}`},
 	} {
 		m := compile(t, extensible+c.writer).As(compile(t, extensible+c.reader)).messages["p.M"]
 		if got, err := decode(m, []byte("\x08\x01\x10\x05")); got != c.want {

@@ -14,6 +14,7 @@ type Reference struct {
 	Name, Subject, Text string
 	Version             int
 	References          []*Reference
+	key                 string
 }
 
 // contextPrefix matches the start of a subject that names its context.
@@ -61,7 +62,7 @@ func (w *referenceWalk) fetch(ctx context.Context, ref sr.SchemaReference) error
 	if err != nil {
 		return err
 	}
-	r := &Reference{Name: ref.Name, Subject: ref.Subject, Text: s.Schema.Schema, Version: s.Version}
+	r := &Reference{Name: ref.Name, Subject: ref.Subject, Text: s.Schema.Schema, Version: s.Version, key: keyOf(ref, s.Schema)}
 	w.seen[ref] = r
 	r.References, err = w.follow(ctx, ref.Subject, s.Schema)
 	return err

@@ -1,10 +1,12 @@
 package registry
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 
-	"github.com/twg-io/twg/host/contract/spec"
+	"github.com/twmb/franz-go/pkg/sr"
 )
 
 // Choice says which version counts if a schema's references lead to several under one name.
@@ -15,24 +17,28 @@ const (
 	First Choice = "first"
 	// Last is that of its Python client.
 	Last Choice = "last"
-	// Newest has the highest number.
-	Newest Choice = "newest"
+	// Own is the version that the schema itself names, or else the newest.
+	Own Choice = "own"
 )
 
 // Resolve lists one version of all that s refers to, each after those that it depends on.
+// What only another version refers to is kept, since s may use it.
 func (s *Schema) Resolve(c Choice) (ordered []*Reference) {
-	left := s.choose(c)
-	var add func([]*Reference)
-	add = func(refs []*Reference) {
+	chosen, seen := s.choose(c), map[*Reference]bool{nil: true}
+	var add func(...*Reference)
+	add = func(refs ...*Reference) {
 		for _, ref := range refs {
-			if chosen := left[s.key(ref)]; chosen != nil {
-				delete(left, s.key(ref))
-				add(chosen.References)
-				ordered = append(ordered, chosen)
+			if seen[ref] {
+				continue
+			}
+			seen[ref] = true
+			add(chosen[ref.key])
+			if add(ref.References...); ref == chosen[ref.key] {
+				ordered = append(ordered, ref)
 			}
 		}
 	}
-	add(s.References)
+	add(s.References...)
 	return ordered
 }
 
@@ -40,21 +46,21 @@ func (s *Schema) Resolve(c Choice) (ordered []*Reference) {
 func (s *Schema) Conflicts() (all []string) {
 	last := s.choose(Last)
 	for _, ref := range s.Resolve(First) {
-		if other := last[s.key(ref)]; other.Version != ref.Version {
-			all = append(all, fmt.Sprintf("versions %d and %d of %q", ref.Version, other.Version, ref.Subject))
+		if other := last[ref.key]; other.Text != ref.Text {
+			all = append(all, fmt.Sprintf("both %q v%d and %q v%d", ref.Subject, ref.Version, other.Subject, other.Version))
 		}
 	}
 	return all
 }
 
-func (s *Schema) choose(c Choice) map[[2]string]*Reference {
-	chosen, seen := map[[2]string]*Reference{}, map[*Reference]bool{}
+func (s *Schema) choose(c Choice) map[string]*Reference {
+	chosen, seen := map[string]*Reference{}, map[*Reference]bool{}
 	var visit func([]*Reference)
 	visit = func(refs []*Reference) {
 		for _, ref := range c.inOrder(refs) {
-			old := chosen[s.key(ref)]
-			if old == nil || c == Newest && ref.Subject == old.Subject && ref.Version > old.Version {
-				chosen[s.key(ref)] = ref
+			old := chosen[ref.key]
+			if old == nil || c == Own && s.prefers(ref, old) {
+				chosen[ref.key] = ref
 			}
 			if !seen[ref] && (old == nil || c != First) {
 				seen[ref] = true
@@ -66,6 +72,10 @@ func (s *Schema) choose(c Choice) map[[2]string]*Reference {
 	return chosen
 }
 
+func (s *Schema) prefers(ref, to *Reference) bool {
+	return !slices.Contains(s.References, to) && (slices.Contains(s.References, ref) || ref.Subject == to.Subject && ref.Version > to.Version)
+}
+
 func (c Choice) inOrder(refs []*Reference) []*Reference {
 	if c == Last {
 		refs = slices.Clone(refs)
@@ -74,11 +84,16 @@ func (c Choice) inOrder(refs []*Reference) []*Reference {
 	return refs
 }
 
-// key is equal for the versions of one reference. Avro goes by the names inside a
-// schema, so unrelated references may have one name.
-func (s *Schema) key(ref *Reference) [2]string {
-	if s.Format == spec.Avro {
-		return [2]string{ref.Name, ref.Subject}
+// keyOf is equal for the versions of one reference. Avro goes by the name inside a schema.
+func keyOf(ref sr.SchemaReference, s sr.Schema) string {
+	var named struct{ Name, Namespace string }
+	switch {
+	case s.Type != sr.TypeAvro:
+		return ref.Name
+	case json.Unmarshal([]byte(s.Schema), &named) != nil || named.Name == "":
+		return ref.Name + " in " + ref.Subject
+	case strings.Contains(named.Name, "."):
+		return named.Name
 	}
-	return [2]string{ref.Name}
+	return named.Namespace + "." + named.Name
 }

@@ -63,7 +63,7 @@ func open(ctx context.Context, from spec.Schema) (*schema, error) {
 	if err != nil {
 		return nil, err
 	}
-	return parseRegistered(ctx, found, registry.Newest) // it reads no records
+	return parseRegistered(ctx, found, registry.Own) // it reads no records
 }
 
 // inferKey makes the fields of the topic's keys the primary key, if all are columns.

@@ -21,7 +21,7 @@ func (w *world) diamond(kind, v1, v2, middle, top string) string {
 func enum(symbols string) string { return `{"type":"enum","name":"S","symbols":[` + symbols + `]}` }
 
 func TestTwoVersionsOfAnAvroReference(t *testing.T) {
-	const refused = `decode: schema 4 is invalid: it refers to versions 1 and 2 of "shared"; set the registry's avro_references*`
+	const refused = `decode: schema 4 is invalid: it refers to both "shared" v1 and "shared" v2; set the registry's avro_references*`
 	const s, next = `{"name":"s","type":"S"}`, `{"name":"next","type":["null","S"]}`
 	for _, c := range []struct{ v1, v2, setting, want string }{
 		{enum(`"A","B"`), enum(`"X","A","B"`), "", refused},
@@ -41,7 +41,7 @@ func TestTwoVersionsOfAnAvroReference(t *testing.T) {
 	}
 }
 
-func TestTheNewestProtobufImportThatFitsCounts(t *testing.T) {
+func TestAProtobufSchemasOwnImportCountsIfItFits(t *testing.T) {
 	const head = `syntax = "proto3";`
 	for v2, want := range map[string]string{
 		`message S { int32 a = 1; int32 b = 2; } message Old {}`: "s struct(a int32, b int32)?",
@@ -70,7 +70,7 @@ func TestAJSONSchemaFileRefersToItsNeighbours(t *testing.T) {
 	w := &world{T: t}
 	top := w.file("top.json", `{"$ref":"d/a.json"}`)
 	for name, text := range map[string]string{
-		"d/a.json": `{"properties":{"near":{"$ref":"z.json"},"rooted":{"$ref":"d/z.json"}}}`, "d/z.json": `{"type":"string"}`, "z.json": `{"type":"number"}`,
+		"d/a.json": `{"properties":{"near":{"$ref":"z.json"},"rooted":{"$ref":"d/z.json"}}}`, "d/z.json": `{"type":"string"}`, "z.json": `{"type":"number"}`, "d/d": "no directory",
 	} {
 		w.file(filepath.Join(filepath.Dir(top), name), text)
 	}

@@ -13,7 +13,7 @@ import (
 const registeredName = "schema"
 
 // parseRegistered decides between several versions of a reference. Protobuf's fields have
-// numbers, so the newest reads them all. Avro needs the writer's choice, which may be empty.
+// numbers, so a wrong guess does little harm. Avro needs the writer's choice, which may be empty.
 func parseRegistered(ctx context.Context, r *registry.Schema, writers registry.Choice) (*schema, error) {
 	switch {
 	case r.Format == spec.Avro && writers != "":
@@ -21,7 +21,7 @@ func parseRegistered(ctx context.Context, r *registry.Schema, writers registry.C
 	case r.Format == spec.Avro && len(r.Conflicts()) > 0:
 		return parseForAnyWriter(ctx, r)
 	case r.Format == spec.Protobuf:
-		if s, err := parseChosen(ctx, r, registry.Newest); err == nil {
+		if s, err := parseChosen(ctx, r, registry.Own); err == nil {
 			return s, nil
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"syscall"
 
 	"github.com/twg-io/twg/host/contract/avro"
 	"github.com/twg-io/twg/host/contract/jsonschema"
@@ -96,7 +97,7 @@ func parseFile(ctx context.Context, format spec.Format, path string) (*schema, e
 func readImport(importer, name string) (string, error) {
 	at, err := filepath.Abs(importer)
 	for ; err == nil && at != filepath.Dir(at); at = filepath.Dir(at) {
-		if text, err := readFile(filepath.Join(filepath.Dir(at), name)); !errors.Is(err, fs.ErrNotExist) {
+		if text, err := readFile(filepath.Join(filepath.Dir(at), name)); !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, syscall.ENOTDIR) {
 			return text, err
 		}
 	}

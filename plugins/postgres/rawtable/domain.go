@@ -22,7 +22,7 @@ type domainColumn struct {
 }
 
 // checkFailed matches the SQLSTATE of a violated constraint, and of a check whose function fails.
-var checkFailed = regexp.MustCompile(`^(22|23|42|P0)`)
+var checkFailed = regexp.MustCompile(`^(22|23|P0)`)
 
 // UnfilledDomain names the first column that is left out, has no default, and whose domain takes no null:
 // there COPY stores a null and INSERT fails. Finding one aborts a transaction that is under way.
