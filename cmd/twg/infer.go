@@ -27,7 +27,7 @@ type inferCmd struct {
 	Registry string   `help:"The registry: its address, or its name in the pipeline file." placeholder:"URL"`
 	Message  string   `help:"The Protobuf message or Avro record, if the schema has several." placeholder:"NAME"`
 	sampleFlags
-	File string `arg:"" optional:"" help:"JSON or CSV data (- reads standard input), a schema (.avsc, .proto), or a pipeline file (.hcl) whose source or registry is asked."`
+	File string `arg:"" optional:"" help:"JSON or CSV data (- reads standard input), a schema (.avsc, .proto, .schema.json), or a pipeline file (.hcl) whose source or registry is asked."`
 }
 
 func (c *inferCmd) Run(ctx context.Context, a *app) error {
@@ -60,7 +60,7 @@ func (c *inferCmd) checkOrigin() error {
 
 func (c *inferCmd) infer(ctx context.Context, a *app) (*infer.Result, error) {
 	switch ext := c.extension(); {
-	case ext == ".avsc" || ext == ".proto":
+	case ext == ".avsc" || ext == ".proto" || strings.HasSuffix(c.File, ".schema.json"):
 		return c.ofSchema(ctx, nil, stem(c.File), spec.Schema{File: c.File, Message: c.Message})
 	case ext == ".hcl":
 		f, err := c.draft(ctx, a, c.File, c.Subject == "", config.NoSink, config.NoPipeline, config.UnknownContract)
