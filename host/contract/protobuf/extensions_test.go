@@ -14,7 +14,9 @@ func TestExtensionsAreFields(t *testing.T) {
 		"only the reader's": {"", `extend M { optional sint32 delay = 2 [default = 7]; }`, `{"id":1,"delay":-3}`},
 		"renamed":           {plain, `extend M { optional sint32 late = 2; repeated bool more = 3; }`, `{"id":1,"late":-3,"more":[]}`},
 	} {
-		m := compile(t, extensible+c.writer).As(compile(t, extensible+c.reader)).messages["p.M"]
+		writer, reader := compile(t, extensible+c.writer), compile(t, extensible+c.reader)
+		writer.As(reader) // each decoder adapts the same file
+		m := writer.As(reader).messages["p.M"]
 		if got, err := decode(m, []byte("\x08\x01\x10\x05")); got != c.want {
 			t.Errorf("%s: %s, %v", name, got, err)
 		}

@@ -2,6 +2,7 @@ package schemas
 
 import (
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/twg-io/twg/host/contract/spec"
@@ -39,6 +40,21 @@ func TestTwoVersionsOfAnAvroReference(t *testing.T) {
 			DropOther: true, Columns: []spec.Column{{Column: sdk.Column{Name: "v", Type: sdk.Type{Kind: sdk.TypeJSON}}, From: "value"}}}))
 		w.expect(w.values(id+"\x02\x00"), c.want)
 	}
+}
+
+func TestAPinnedSchemaWithOneTypeFromTwoSubjects(t *testing.T) {
+	w := &world{T: t}
+	w.register("old", "", enum(`"A"`))
+	w.register("new", "", enum(`"X","A"`))
+	id := w.register("t-value", "", `"S"`, "old", "new")
+	settings := *registered.Registry
+	c := spec.Contract{Format: spec.Avro, Schema: spec.Schema{Registry: &settings}, DropOther: true}
+	if err := w.load(c); err == nil || !strings.Contains(err.Error(), `both "old" v1 and "new" v1`) {
+		t.Errorf("without a choice: %v", err)
+	}
+	settings.AvroReferences = "first"
+	w.must(w.load(c))
+	w.expect(w.values(id+"\x00"), `"A"`)
 }
 
 func TestAProtobufSchemasOwnImportCountsIfItFits(t *testing.T) {
