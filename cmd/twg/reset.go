@@ -106,7 +106,11 @@ func (c *resetCmd) nameLeftOut(ctx context.Context, in *intervention, offers []r
 func (c *resetCmd) survey(ctx context.Context, in *intervention) ([]reset.Offer, error) {
 	ctx, cancel := in.limited(ctx)
 	defer cancel()
-	offers, err := reset.Survey(ctx, in.cfg.Source, in.cfg.Limits, streamPattern(c.Stream))
+	var store sdk.OffsetStore
+	if c.Start == "latest" { // the backlog may lie in streams that the source must recall
+		store, _ = in.cfg.Sink.(sdk.OffsetStore)
+	}
+	offers, err := reset.Survey(ctx, in.cfg.Source, store, in.cfg.Limits, streamPattern(c.Stream))
 	if errors.Is(err, reset.ErrNoStream) {
 		err = fmt.Errorf("--stream %s: %w within %s; check the name with twg status, see that the source is allowed to read it, and stop the hosts that run this pipeline", c.Stream, err, c.ConnectTimeout)
 	}

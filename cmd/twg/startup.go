@@ -106,6 +106,10 @@ func (w watchedEvents) Assigned(ctx context.Context, as []sdk.Assignment) error 
 	return w.Events.Assigned(ctx, as)
 }
 
+func (w watchedEvents) Recall(ctx context.Context, suffixes []string) ([]sdk.Recalled, error) {
+	return sdk.Recall(ctx, w.Events, suffixes)
+}
+
 func (w watchedEvents) Withdrawn(streams []sdk.Stream) { sdk.Withdraw(w.Events, streams) }
 
 func (w watchedEvents) Fail(err error) {

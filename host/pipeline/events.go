@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/twg-io/twg/host/offsetstore"
 	"github.com/twg-io/twg/host/recordid"
 	"github.com/twg-io/twg/sdk"
 )
@@ -89,6 +90,10 @@ func (e *events) Lost(runs []uint64) { e.post(func() { e.p.assigned.dropLost(run
 
 func (e *events) Withdrawn(streams []sdk.Stream) {
 	e.post(func() { e.p.assigned.dropWithdrawn(streams) })
+}
+
+func (e *events) Recall(ctx context.Context, suffixes []string) ([]sdk.Recalled, error) {
+	return offsetstore.Recall(ctx, e.p.store, suffixes)
 }
 
 func (e *events) Gap(g sdk.Gap) { e.post(func() { e.p.assigned.handleGap(g) }) }

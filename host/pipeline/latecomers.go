@@ -2,6 +2,7 @@ package pipeline
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 
@@ -47,15 +48,13 @@ func (s *starter) noteResumedCohorts() {
 	}
 }
 
-// storedIncarnations returns none if the store cannot list its streams. An older plugin's
-// capabilities do not tell whether it can.
+// storedIncarnations returns none if the store cannot list its streams.
 func (s *starter) storedIncarnations(ctx context.Context) (offsetstore.Incarnations, error) {
-	var streams []sdk.Stream
-	var err error
-	if lister, ok := s.store.(sdk.StreamLister); ok {
-		streams, _, err = lister.ListStreams(ctx, sdk.StreamQuery{Gated: true})
+	if _, ok := s.store.(sdk.StreamLister); !ok {
+		return offsetstore.Incarnations{}, nil
 	}
-	if err != nil && sdk.KindOf(err) == sdk.KindFatal {
+	streams, err := offsetstore.GatedStreams(ctx, s.store)
+	if errors.Is(err, errors.ErrUnsupported) {
 		s.log.Warn("the sink does not list its streams, so start also applies to a topic that was created anew", "error", err)
 		err = nil
 	}

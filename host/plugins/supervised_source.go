@@ -32,6 +32,10 @@ type explainingEvents struct {
 	proc *Process
 }
 
+func (e explainingEvents) Recall(ctx context.Context, suffixes []string) ([]sdk.Recalled, error) {
+	return sdk.Recall(ctx, e.Events, suffixes)
+}
+
 func (e explainingEvents) Withdrawn(streams []sdk.Stream) { sdk.Withdraw(e.Events, streams) }
 
 func (e explainingEvents) Fail(err error) { e.Events.Fail(e.p.sessionBroke(e.proc, err)) }

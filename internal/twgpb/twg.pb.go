@@ -2649,6 +2649,7 @@ type SourceCommand struct {
 	//	*SourceCommand_Ping
 	//	*SourceCommand_Pong
 	//	*SourceCommand_Drain
+	//	*SourceCommand_Recalled
 	Msg           isSourceCommand_Msg `protobuf_oneof:"msg"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2781,6 +2782,15 @@ func (x *SourceCommand) GetDrain() *Drain {
 	return nil
 }
 
+func (x *SourceCommand) GetRecalled() *Recalled {
+	if x != nil {
+		if x, ok := x.Msg.(*SourceCommand_Recalled); ok {
+			return x.Recalled
+		}
+	}
+	return nil
+}
+
 type isSourceCommand_Msg interface {
 	isSourceCommand_Msg()
 }
@@ -2825,6 +2835,10 @@ type SourceCommand_Drain struct {
 	Drain *Drain `protobuf:"bytes,10,opt,name=drain,proto3,oneof"`
 }
 
+type SourceCommand_Recalled struct {
+	Recalled *Recalled `protobuf:"bytes,11,opt,name=recalled,proto3,oneof"`
+}
+
 func (*SourceCommand_Open) isSourceCommand_Msg() {}
 
 func (*SourceCommand_Credit) isSourceCommand_Msg() {}
@@ -2844,6 +2858,8 @@ func (*SourceCommand_Ping) isSourceCommand_Msg() {}
 func (*SourceCommand_Pong) isSourceCommand_Msg() {}
 
 func (*SourceCommand_Drain) isSourceCommand_Msg() {}
+
+func (*SourceCommand_Recalled) isSourceCommand_Msg() {}
 
 // Source to host.
 type SourceEvent struct {
@@ -2867,6 +2883,7 @@ type SourceEvent struct {
 	//	*SourceEvent_Pong
 	//	*SourceEvent_Started
 	//	*SourceEvent_Drained
+	//	*SourceEvent_Recall
 	Msg           isSourceEvent_Msg `protobuf_oneof:"msg"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3062,6 +3079,15 @@ func (x *SourceEvent) GetDrained() *Drained {
 	return nil
 }
 
+func (x *SourceEvent) GetRecall() *Recall {
+	if x != nil {
+		if x, ok := x.Msg.(*SourceEvent_Recall); ok {
+			return x.Recall
+		}
+	}
+	return nil
+}
+
 type isSourceEvent_Msg interface {
 	isSourceEvent_Msg()
 }
@@ -3134,6 +3160,10 @@ type SourceEvent_Drained struct {
 	Drained *Drained `protobuf:"bytes,17,opt,name=drained,proto3,oneof"`
 }
 
+type SourceEvent_Recall struct {
+	Recall *Recall `protobuf:"bytes,18,opt,name=recall,proto3,oneof"`
+}
+
 func (*SourceEvent_Opened) isSourceEvent_Msg() {}
 
 func (*SourceEvent_Batch) isSourceEvent_Msg() {}
@@ -3168,13 +3198,17 @@ func (*SourceEvent_Started) isSourceEvent_Msg() {}
 
 func (*SourceEvent_Drained) isSourceEvent_Msg() {}
 
+func (*SourceEvent_Recall) isSourceEvent_Msg() {}
+
 type OpenSource struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
 	Limits   *Limits                `protobuf:"bytes,1,opt,name=limits,proto3" json:"limits,omitempty"`
 	Pipeline string                 `protobuf:"bytes,2,opt,name=pipeline,proto3" json:"pipeline,omitempty"`
 	// The number of the connection that carries this stream's payloads; 0: they
 	// travel in the messages. With feature "bypass" only.
-	Bypass        uint64 `protobuf:"varint,3,opt,name=bypass,proto3" json:"bypass,omitempty"`
+	Bypass uint64 `protobuf:"varint,3,opt,name=bypass,proto3" json:"bypass,omitempty"`
+	// The source may send Recall.
+	Recalls       bool `protobuf:"varint,4,opt,name=recalls,proto3" json:"recalls,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3228,6 +3262,13 @@ func (x *OpenSource) GetBypass() uint64 {
 		return x.Bypass
 	}
 	return 0
+}
+
+func (x *OpenSource) GetRecalls() bool {
+	if x != nil {
+		return x.Recalls
+	}
+	return false
 }
 
 type Opened struct {
@@ -4383,6 +4424,192 @@ func (x *Drained) GetError() *Error {
 	return nil
 }
 
+// Asks for the streams that the gating sink has begun and whose incarnations
+// end in one of the suffixes. The source numbers these requests.
+type Recall struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Request  uint64                 `protobuf:"varint,1,opt,name=request,proto3" json:"request,omitempty"`
+	Suffixes [][]byte               `protobuf:"bytes,2,rep,name=suffixes,proto3" json:"suffixes,omitempty"`
+	// Milliseconds from now.
+	DeadlineMs    int64 `protobuf:"varint,3,opt,name=deadline_ms,json=deadlineMs,proto3" json:"deadline_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Recall) Reset() {
+	*x = Recall{}
+	mi := &file_twg_v1_twg_proto_msgTypes[45]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Recall) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Recall) ProtoMessage() {}
+
+func (x *Recall) ProtoReflect() protoreflect.Message {
+	mi := &file_twg_v1_twg_proto_msgTypes[45]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Recall.ProtoReflect.Descriptor instead.
+func (*Recall) Descriptor() ([]byte, []int) {
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{45}
+}
+
+func (x *Recall) GetRequest() uint64 {
+	if x != nil {
+		return x.Request
+	}
+	return 0
+}
+
+func (x *Recall) GetSuffixes() [][]byte {
+	if x != nil {
+		return x.Suffixes
+	}
+	return nil
+}
+
+func (x *Recall) GetDeadlineMs() int64 {
+	if x != nil {
+		return x.DeadlineMs
+	}
+	return 0
+}
+
+type Recalled struct {
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Request uint64                 `protobuf:"varint,1,opt,name=request,proto3" json:"request,omitempty"`
+	Streams []*RecalledStream      `protobuf:"bytes,2,rep,name=streams,proto3" json:"streams,omitempty"`
+	Error   *Error                 `protobuf:"bytes,3,opt,name=error,proto3" json:"error,omitempty"`
+	// With an error: asking again is of no use.
+	Unsupported   bool `protobuf:"varint,4,opt,name=unsupported,proto3" json:"unsupported,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Recalled) Reset() {
+	*x = Recalled{}
+	mi := &file_twg_v1_twg_proto_msgTypes[46]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Recalled) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Recalled) ProtoMessage() {}
+
+func (x *Recalled) ProtoReflect() protoreflect.Message {
+	mi := &file_twg_v1_twg_proto_msgTypes[46]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Recalled.ProtoReflect.Descriptor instead.
+func (*Recalled) Descriptor() ([]byte, []int) {
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{46}
+}
+
+func (x *Recalled) GetRequest() uint64 {
+	if x != nil {
+		return x.Request
+	}
+	return 0
+}
+
+func (x *Recalled) GetStreams() []*RecalledStream {
+	if x != nil {
+		return x.Streams
+	}
+	return nil
+}
+
+func (x *Recalled) GetError() *Error {
+	if x != nil {
+		return x.Error
+	}
+	return nil
+}
+
+func (x *Recalled) GetUnsupported() bool {
+	if x != nil {
+		return x.Unsupported
+	}
+	return false
+}
+
+type RecalledStream struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// As the source would assign it.
+	Stream *Stream `protobuf:"bytes,1,opt,name=stream,proto3" json:"stream,omitempty"`
+	// Where a Start would begin.
+	Next          int64 `protobuf:"varint,2,opt,name=next,proto3" json:"next,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RecalledStream) Reset() {
+	*x = RecalledStream{}
+	mi := &file_twg_v1_twg_proto_msgTypes[47]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RecalledStream) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RecalledStream) ProtoMessage() {}
+
+func (x *RecalledStream) ProtoReflect() protoreflect.Message {
+	mi := &file_twg_v1_twg_proto_msgTypes[47]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RecalledStream.ProtoReflect.Descriptor instead.
+func (*RecalledStream) Descriptor() ([]byte, []int) {
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{47}
+}
+
+func (x *RecalledStream) GetStream() *Stream {
+	if x != nil {
+		return x.Stream
+	}
+	return nil
+}
+
+func (x *RecalledStream) GetNext() int64 {
+	if x != nil {
+		return x.Next
+	}
+	return 0
+}
+
 type Revoking struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Runs  []uint64               `protobuf:"varint,1,rep,packed,name=runs,proto3" json:"runs,omitempty"`
@@ -4394,7 +4621,7 @@ type Revoking struct {
 
 func (x *Revoking) Reset() {
 	*x = Revoking{}
-	mi := &file_twg_v1_twg_proto_msgTypes[45]
+	mi := &file_twg_v1_twg_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4406,7 +4633,7 @@ func (x *Revoking) String() string {
 func (*Revoking) ProtoMessage() {}
 
 func (x *Revoking) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[45]
+	mi := &file_twg_v1_twg_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4419,7 +4646,7 @@ func (x *Revoking) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Revoking.ProtoReflect.Descriptor instead.
 func (*Revoking) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{45}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Revoking) GetRuns() []uint64 {
@@ -4447,7 +4674,7 @@ type Lost struct {
 
 func (x *Lost) Reset() {
 	*x = Lost{}
-	mi := &file_twg_v1_twg_proto_msgTypes[46]
+	mi := &file_twg_v1_twg_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4459,7 +4686,7 @@ func (x *Lost) String() string {
 func (*Lost) ProtoMessage() {}
 
 func (x *Lost) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[46]
+	mi := &file_twg_v1_twg_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4472,7 +4699,7 @@ func (x *Lost) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lost.ProtoReflect.Descriptor instead.
 func (*Lost) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{46}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Lost) GetRuns() []uint64 {
@@ -4503,7 +4730,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_twg_v1_twg_proto_msgTypes[47]
+	mi := &file_twg_v1_twg_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4515,7 +4742,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[47]
+	mi := &file_twg_v1_twg_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4528,7 +4755,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{47}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Gap) GetStream() *Stream {
@@ -4584,7 +4811,7 @@ type Lag struct {
 
 func (x *Lag) Reset() {
 	*x = Lag{}
-	mi := &file_twg_v1_twg_proto_msgTypes[48]
+	mi := &file_twg_v1_twg_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4596,7 +4823,7 @@ func (x *Lag) String() string {
 func (*Lag) ProtoMessage() {}
 
 func (x *Lag) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[48]
+	mi := &file_twg_v1_twg_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4609,7 +4836,7 @@ func (x *Lag) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Lag.ProtoReflect.Descriptor instead.
 func (*Lag) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{48}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Lag) GetStreams() []*StreamEnd {
@@ -4636,7 +4863,7 @@ type TopicStates struct {
 
 func (x *TopicStates) Reset() {
 	*x = TopicStates{}
-	mi := &file_twg_v1_twg_proto_msgTypes[49]
+	mi := &file_twg_v1_twg_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4648,7 +4875,7 @@ func (x *TopicStates) String() string {
 func (*TopicStates) ProtoMessage() {}
 
 func (x *TopicStates) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[49]
+	mi := &file_twg_v1_twg_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4661,7 +4888,7 @@ func (x *TopicStates) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TopicStates.ProtoReflect.Descriptor instead.
 func (*TopicStates) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{49}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *TopicStates) GetTopics() []*TopicState {
@@ -4685,7 +4912,7 @@ type TopicState struct {
 
 func (x *TopicState) Reset() {
 	*x = TopicState{}
-	mi := &file_twg_v1_twg_proto_msgTypes[50]
+	mi := &file_twg_v1_twg_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4697,7 +4924,7 @@ func (x *TopicState) String() string {
 func (*TopicState) ProtoMessage() {}
 
 func (x *TopicState) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[50]
+	mi := &file_twg_v1_twg_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4710,7 +4937,7 @@ func (x *TopicState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TopicState.ProtoReflect.Descriptor instead.
 func (*TopicState) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{50}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *TopicState) GetTopic() []byte {
@@ -4753,7 +4980,7 @@ type StreamEnd struct {
 
 func (x *StreamEnd) Reset() {
 	*x = StreamEnd{}
-	mi := &file_twg_v1_twg_proto_msgTypes[51]
+	mi := &file_twg_v1_twg_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4765,7 +4992,7 @@ func (x *StreamEnd) String() string {
 func (*StreamEnd) ProtoMessage() {}
 
 func (x *StreamEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[51]
+	mi := &file_twg_v1_twg_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4778,7 +5005,7 @@ func (x *StreamEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamEnd.ProtoReflect.Descriptor instead.
 func (*StreamEnd) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{51}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *StreamEnd) GetStream() *Stream {
@@ -4818,7 +5045,7 @@ type Ended struct {
 
 func (x *Ended) Reset() {
 	*x = Ended{}
-	mi := &file_twg_v1_twg_proto_msgTypes[52]
+	mi := &file_twg_v1_twg_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4830,7 +5057,7 @@ func (x *Ended) String() string {
 func (*Ended) ProtoMessage() {}
 
 func (x *Ended) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[52]
+	mi := &file_twg_v1_twg_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4843,7 +5070,7 @@ func (x *Ended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Ended.ProtoReflect.Descriptor instead.
 func (*Ended) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{52}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *Ended) GetRuns() []uint64 {
@@ -4864,7 +5091,7 @@ type Stop struct {
 
 func (x *Stop) Reset() {
 	*x = Stop{}
-	mi := &file_twg_v1_twg_proto_msgTypes[53]
+	mi := &file_twg_v1_twg_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4876,7 +5103,7 @@ func (x *Stop) String() string {
 func (*Stop) ProtoMessage() {}
 
 func (x *Stop) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[53]
+	mi := &file_twg_v1_twg_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4889,7 +5116,7 @@ func (x *Stop) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stop.ProtoReflect.Descriptor instead.
 func (*Stop) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{53}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Stop) GetDeadlineMs() int64 {
@@ -4907,7 +5134,7 @@ type Stopped struct {
 
 func (x *Stopped) Reset() {
 	*x = Stopped{}
-	mi := &file_twg_v1_twg_proto_msgTypes[54]
+	mi := &file_twg_v1_twg_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4919,7 +5146,7 @@ func (x *Stopped) String() string {
 func (*Stopped) ProtoMessage() {}
 
 func (x *Stopped) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[54]
+	mi := &file_twg_v1_twg_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4932,7 +5159,7 @@ func (x *Stopped) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Stopped.ProtoReflect.Descriptor instead.
 func (*Stopped) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{54}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{57}
 }
 
 // Host to sink.
@@ -4953,7 +5180,7 @@ type SinkCommand struct {
 
 func (x *SinkCommand) Reset() {
 	*x = SinkCommand{}
-	mi := &file_twg_v1_twg_proto_msgTypes[55]
+	mi := &file_twg_v1_twg_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4965,7 +5192,7 @@ func (x *SinkCommand) String() string {
 func (*SinkCommand) ProtoMessage() {}
 
 func (x *SinkCommand) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[55]
+	mi := &file_twg_v1_twg_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4978,7 +5205,7 @@ func (x *SinkCommand) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SinkCommand.ProtoReflect.Descriptor instead.
 func (*SinkCommand) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{55}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *SinkCommand) GetMsg() isSinkCommand_Msg {
@@ -5102,7 +5329,7 @@ type SinkEvent struct {
 
 func (x *SinkEvent) Reset() {
 	*x = SinkEvent{}
-	mi := &file_twg_v1_twg_proto_msgTypes[56]
+	mi := &file_twg_v1_twg_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5114,7 +5341,7 @@ func (x *SinkEvent) String() string {
 func (*SinkEvent) ProtoMessage() {}
 
 func (x *SinkEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[56]
+	mi := &file_twg_v1_twg_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5127,7 +5354,7 @@ func (x *SinkEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SinkEvent.ProtoReflect.Descriptor instead.
 func (*SinkEvent) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{56}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *SinkEvent) GetMsg() isSinkEvent_Msg {
@@ -5276,7 +5503,7 @@ type OpenSink struct {
 
 func (x *OpenSink) Reset() {
 	*x = OpenSink{}
-	mi := &file_twg_v1_twg_proto_msgTypes[57]
+	mi := &file_twg_v1_twg_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5288,7 +5515,7 @@ func (x *OpenSink) String() string {
 func (*OpenSink) ProtoMessage() {}
 
 func (x *OpenSink) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[57]
+	mi := &file_twg_v1_twg_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5301,7 +5528,7 @@ func (x *OpenSink) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OpenSink.ProtoReflect.Descriptor instead.
 func (*OpenSink) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{57}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *OpenSink) GetSession() uint64 {
@@ -5376,7 +5603,7 @@ type SinkBatch struct {
 
 func (x *SinkBatch) Reset() {
 	*x = SinkBatch{}
-	mi := &file_twg_v1_twg_proto_msgTypes[58]
+	mi := &file_twg_v1_twg_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5388,7 +5615,7 @@ func (x *SinkBatch) String() string {
 func (*SinkBatch) ProtoMessage() {}
 
 func (x *SinkBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[58]
+	mi := &file_twg_v1_twg_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5401,7 +5628,7 @@ func (x *SinkBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SinkBatch.ProtoReflect.Descriptor instead.
 func (*SinkBatch) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{58}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *SinkBatch) GetSession() uint64 {
@@ -5491,7 +5718,7 @@ type Typed struct {
 
 func (x *Typed) Reset() {
 	*x = Typed{}
-	mi := &file_twg_v1_twg_proto_msgTypes[59]
+	mi := &file_twg_v1_twg_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5503,7 +5730,7 @@ func (x *Typed) String() string {
 func (*Typed) ProtoMessage() {}
 
 func (x *Typed) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[59]
+	mi := &file_twg_v1_twg_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5516,7 +5743,7 @@ func (x *Typed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Typed.ProtoReflect.Descriptor instead.
 func (*Typed) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{59}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Typed) GetTables() []*TableRows {
@@ -5558,7 +5785,7 @@ type TableRows struct {
 
 func (x *TableRows) Reset() {
 	*x = TableRows{}
-	mi := &file_twg_v1_twg_proto_msgTypes[60]
+	mi := &file_twg_v1_twg_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5570,7 +5797,7 @@ func (x *TableRows) String() string {
 func (*TableRows) ProtoMessage() {}
 
 func (x *TableRows) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[60]
+	mi := &file_twg_v1_twg_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5583,7 +5810,7 @@ func (x *TableRows) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TableRows.ProtoReflect.Descriptor instead.
 func (*TableRows) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{60}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *TableRows) GetContract() string {
@@ -5613,7 +5840,7 @@ type Refusal struct {
 
 func (x *Refusal) Reset() {
 	*x = Refusal{}
-	mi := &file_twg_v1_twg_proto_msgTypes[61]
+	mi := &file_twg_v1_twg_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5625,7 +5852,7 @@ func (x *Refusal) String() string {
 func (*Refusal) ProtoMessage() {}
 
 func (x *Refusal) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[61]
+	mi := &file_twg_v1_twg_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5638,7 +5865,7 @@ func (x *Refusal) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Refusal.ProtoReflect.Descriptor instead.
 func (*Refusal) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{61}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Refusal) GetRow() uint32 {
@@ -5689,7 +5916,7 @@ type ReadTableRequest struct {
 
 func (x *ReadTableRequest) Reset() {
 	*x = ReadTableRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[62]
+	mi := &file_twg_v1_twg_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5701,7 +5928,7 @@ func (x *ReadTableRequest) String() string {
 func (*ReadTableRequest) ProtoMessage() {}
 
 func (x *ReadTableRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[62]
+	mi := &file_twg_v1_twg_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5714,7 +5941,7 @@ func (x *ReadTableRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadTableRequest.ProtoReflect.Descriptor instead.
 func (*ReadTableRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{62}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *ReadTableRequest) GetContract() string {
@@ -5755,7 +5982,7 @@ type TableValues struct {
 
 func (x *TableValues) Reset() {
 	*x = TableValues{}
-	mi := &file_twg_v1_twg_proto_msgTypes[63]
+	mi := &file_twg_v1_twg_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5767,7 +5994,7 @@ func (x *TableValues) String() string {
 func (*TableValues) ProtoMessage() {}
 
 func (x *TableValues) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[63]
+	mi := &file_twg_v1_twg_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5780,7 +6007,7 @@ func (x *TableValues) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TableValues.ProtoReflect.Descriptor instead.
 func (*TableValues) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{63}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *TableValues) GetValues() []string {
@@ -5805,7 +6032,7 @@ type ListRefusedRequest struct {
 
 func (x *ListRefusedRequest) Reset() {
 	*x = ListRefusedRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[64]
+	mi := &file_twg_v1_twg_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5817,7 +6044,7 @@ func (x *ListRefusedRequest) String() string {
 func (*ListRefusedRequest) ProtoMessage() {}
 
 func (x *ListRefusedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[64]
+	mi := &file_twg_v1_twg_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5830,7 +6057,7 @@ func (x *ListRefusedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListRefusedRequest.ProtoReflect.Descriptor instead.
 func (*ListRefusedRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{64}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *ListRefusedRequest) GetId() []byte {
@@ -5892,7 +6119,7 @@ type RefusedRecord struct {
 
 func (x *RefusedRecord) Reset() {
 	*x = RefusedRecord{}
-	mi := &file_twg_v1_twg_proto_msgTypes[65]
+	mi := &file_twg_v1_twg_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5904,7 +6131,7 @@ func (x *RefusedRecord) String() string {
 func (*RefusedRecord) ProtoMessage() {}
 
 func (x *RefusedRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[65]
+	mi := &file_twg_v1_twg_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5917,7 +6144,7 @@ func (x *RefusedRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RefusedRecord.ProtoReflect.Descriptor instead.
 func (*RefusedRecord) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{65}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *RefusedRecord) GetId() []byte {
@@ -5986,7 +6213,7 @@ type RowRange struct {
 
 func (x *RowRange) Reset() {
 	*x = RowRange{}
-	mi := &file_twg_v1_twg_proto_msgTypes[66]
+	mi := &file_twg_v1_twg_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5998,7 +6225,7 @@ func (x *RowRange) String() string {
 func (*RowRange) ProtoMessage() {}
 
 func (x *RowRange) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[66]
+	mi := &file_twg_v1_twg_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6011,7 +6238,7 @@ func (x *RowRange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RowRange.ProtoReflect.Descriptor instead.
 func (*RowRange) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{66}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *RowRange) GetFrom() uint32 {
@@ -6037,7 +6264,7 @@ type Flush struct {
 
 func (x *Flush) Reset() {
 	*x = Flush{}
-	mi := &file_twg_v1_twg_proto_msgTypes[67]
+	mi := &file_twg_v1_twg_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6049,7 +6276,7 @@ func (x *Flush) String() string {
 func (*Flush) ProtoMessage() {}
 
 func (x *Flush) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[67]
+	mi := &file_twg_v1_twg_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6062,7 +6289,7 @@ func (x *Flush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Flush.ProtoReflect.Descriptor instead.
 func (*Flush) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{67}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Flush) GetSeq() uint64 {
@@ -6084,7 +6311,7 @@ type Flushed struct {
 
 func (x *Flushed) Reset() {
 	*x = Flushed{}
-	mi := &file_twg_v1_twg_proto_msgTypes[68]
+	mi := &file_twg_v1_twg_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6096,7 +6323,7 @@ func (x *Flushed) String() string {
 func (*Flushed) ProtoMessage() {}
 
 func (x *Flushed) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[68]
+	mi := &file_twg_v1_twg_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6109,7 +6336,7 @@ func (x *Flushed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Flushed.ProtoReflect.Descriptor instead.
 func (*Flushed) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{68}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Flushed) GetSession() uint64 {
@@ -6137,7 +6364,7 @@ type Receipt struct {
 
 func (x *Receipt) Reset() {
 	*x = Receipt{}
-	mi := &file_twg_v1_twg_proto_msgTypes[69]
+	mi := &file_twg_v1_twg_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6149,7 +6376,7 @@ func (x *Receipt) String() string {
 func (*Receipt) ProtoMessage() {}
 
 func (x *Receipt) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[69]
+	mi := &file_twg_v1_twg_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6162,7 +6389,7 @@ func (x *Receipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Receipt.ProtoReflect.Descriptor instead.
 func (*Receipt) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{69}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Receipt) GetSession() uint64 {
@@ -6205,7 +6432,7 @@ type Outcome struct {
 
 func (x *Outcome) Reset() {
 	*x = Outcome{}
-	mi := &file_twg_v1_twg_proto_msgTypes[70]
+	mi := &file_twg_v1_twg_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6217,7 +6444,7 @@ func (x *Outcome) String() string {
 func (*Outcome) ProtoMessage() {}
 
 func (x *Outcome) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[70]
+	mi := &file_twg_v1_twg_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6230,7 +6457,7 @@ func (x *Outcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outcome.ProtoReflect.Descriptor instead.
 func (*Outcome) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{70}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *Outcome) GetSpan() uint32 {
@@ -6293,7 +6520,7 @@ type RejectedRow struct {
 
 func (x *RejectedRow) Reset() {
 	*x = RejectedRow{}
-	mi := &file_twg_v1_twg_proto_msgTypes[71]
+	mi := &file_twg_v1_twg_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6305,7 +6532,7 @@ func (x *RejectedRow) String() string {
 func (*RejectedRow) ProtoMessage() {}
 
 func (x *RejectedRow) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[71]
+	mi := &file_twg_v1_twg_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6318,7 +6545,7 @@ func (x *RejectedRow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RejectedRow.ProtoReflect.Descriptor instead.
 func (*RejectedRow) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{71}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *RejectedRow) GetPosition() int64 {
@@ -6355,7 +6582,7 @@ type ReplayRequest struct {
 
 func (x *ReplayRequest) Reset() {
 	*x = ReplayRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[72]
+	mi := &file_twg_v1_twg_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6367,7 +6594,7 @@ func (x *ReplayRequest) String() string {
 func (*ReplayRequest) ProtoMessage() {}
 
 func (x *ReplayRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[72]
+	mi := &file_twg_v1_twg_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6380,7 +6607,7 @@ func (x *ReplayRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayRequest.ProtoReflect.Descriptor instead.
 func (*ReplayRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{72}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *ReplayRequest) GetStream() *Stream {
@@ -6430,7 +6657,7 @@ type ReplayWindowsRequest struct {
 
 func (x *ReplayWindowsRequest) Reset() {
 	*x = ReplayWindowsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[73]
+	mi := &file_twg_v1_twg_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6442,7 +6669,7 @@ func (x *ReplayWindowsRequest) String() string {
 func (*ReplayWindowsRequest) ProtoMessage() {}
 
 func (x *ReplayWindowsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[73]
+	mi := &file_twg_v1_twg_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6455,7 +6682,7 @@ func (x *ReplayWindowsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayWindowsRequest.ProtoReflect.Descriptor instead.
 func (*ReplayWindowsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{73}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *ReplayWindowsRequest) GetWindows() []*ReplayWindow {
@@ -6483,7 +6710,7 @@ type ReplayWindow struct {
 
 func (x *ReplayWindow) Reset() {
 	*x = ReplayWindow{}
-	mi := &file_twg_v1_twg_proto_msgTypes[74]
+	mi := &file_twg_v1_twg_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6495,7 +6722,7 @@ func (x *ReplayWindow) String() string {
 func (*ReplayWindow) ProtoMessage() {}
 
 func (x *ReplayWindow) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[74]
+	mi := &file_twg_v1_twg_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6508,7 +6735,7 @@ func (x *ReplayWindow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayWindow.ProtoReflect.Descriptor instead.
 func (*ReplayWindow) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{74}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *ReplayWindow) GetStream() *Stream {
@@ -6546,7 +6773,7 @@ type ReplayEvent struct {
 
 func (x *ReplayEvent) Reset() {
 	*x = ReplayEvent{}
-	mi := &file_twg_v1_twg_proto_msgTypes[75]
+	mi := &file_twg_v1_twg_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6558,7 +6785,7 @@ func (x *ReplayEvent) String() string {
 func (*ReplayEvent) ProtoMessage() {}
 
 func (x *ReplayEvent) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[75]
+	mi := &file_twg_v1_twg_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6571,7 +6798,7 @@ func (x *ReplayEvent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayEvent.ProtoReflect.Descriptor instead.
 func (*ReplayEvent) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{75}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *ReplayEvent) GetMsg() isReplayEvent_Msg {
@@ -6642,7 +6869,7 @@ type ReplayBatch struct {
 
 func (x *ReplayBatch) Reset() {
 	*x = ReplayBatch{}
-	mi := &file_twg_v1_twg_proto_msgTypes[76]
+	mi := &file_twg_v1_twg_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6654,7 +6881,7 @@ func (x *ReplayBatch) String() string {
 func (*ReplayBatch) ProtoMessage() {}
 
 func (x *ReplayBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[76]
+	mi := &file_twg_v1_twg_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6667,7 +6894,7 @@ func (x *ReplayBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayBatch.ProtoReflect.Descriptor instead.
 func (*ReplayBatch) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{76}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *ReplayBatch) GetSpans() []*Span {
@@ -6708,7 +6935,7 @@ type ReplayDone struct {
 
 func (x *ReplayDone) Reset() {
 	*x = ReplayDone{}
-	mi := &file_twg_v1_twg_proto_msgTypes[77]
+	mi := &file_twg_v1_twg_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6720,7 +6947,7 @@ func (x *ReplayDone) String() string {
 func (*ReplayDone) ProtoMessage() {}
 
 func (x *ReplayDone) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[77]
+	mi := &file_twg_v1_twg_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6733,7 +6960,7 @@ func (x *ReplayDone) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplayDone.ProtoReflect.Descriptor instead.
 func (*ReplayDone) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{77}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *ReplayDone) GetRead() []*Span {
@@ -6753,7 +6980,7 @@ type AcquireRequest struct {
 
 func (x *AcquireRequest) Reset() {
 	*x = AcquireRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[78]
+	mi := &file_twg_v1_twg_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6765,7 +6992,7 @@ func (x *AcquireRequest) String() string {
 func (*AcquireRequest) ProtoMessage() {}
 
 func (x *AcquireRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[78]
+	mi := &file_twg_v1_twg_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6778,7 +7005,7 @@ func (x *AcquireRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AcquireRequest.ProtoReflect.Descriptor instead.
 func (*AcquireRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{78}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *AcquireRequest) GetOwner() string {
@@ -6804,7 +7031,7 @@ type AcquireResponse struct {
 
 func (x *AcquireResponse) Reset() {
 	*x = AcquireResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[79]
+	mi := &file_twg_v1_twg_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6816,7 +7043,7 @@ func (x *AcquireResponse) String() string {
 func (*AcquireResponse) ProtoMessage() {}
 
 func (x *AcquireResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[79]
+	mi := &file_twg_v1_twg_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6829,7 +7056,7 @@ func (x *AcquireResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AcquireResponse.ProtoReflect.Descriptor instead.
 func (*AcquireResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{79}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *AcquireResponse) GetStreams() []*AcquiredEpoch {
@@ -6850,7 +7077,7 @@ type AcquiredEpoch struct {
 
 func (x *AcquiredEpoch) Reset() {
 	*x = AcquiredEpoch{}
-	mi := &file_twg_v1_twg_proto_msgTypes[80]
+	mi := &file_twg_v1_twg_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6862,7 +7089,7 @@ func (x *AcquiredEpoch) String() string {
 func (*AcquiredEpoch) ProtoMessage() {}
 
 func (x *AcquiredEpoch) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[80]
+	mi := &file_twg_v1_twg_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6875,7 +7102,7 @@ func (x *AcquiredEpoch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AcquiredEpoch.ProtoReflect.Descriptor instead.
 func (*AcquiredEpoch) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{80}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *AcquiredEpoch) GetStream() *Stream {
@@ -6909,7 +7136,7 @@ type CoverageRequest struct {
 
 func (x *CoverageRequest) Reset() {
 	*x = CoverageRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[81]
+	mi := &file_twg_v1_twg_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6921,7 +7148,7 @@ func (x *CoverageRequest) String() string {
 func (*CoverageRequest) ProtoMessage() {}
 
 func (x *CoverageRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[81]
+	mi := &file_twg_v1_twg_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6934,7 +7161,7 @@ func (x *CoverageRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageRequest.ProtoReflect.Descriptor instead.
 func (*CoverageRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{81}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *CoverageRequest) GetLane() string {
@@ -6960,7 +7187,7 @@ type HeldRequest struct {
 
 func (x *HeldRequest) Reset() {
 	*x = HeldRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[82]
+	mi := &file_twg_v1_twg_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6972,7 +7199,7 @@ func (x *HeldRequest) String() string {
 func (*HeldRequest) ProtoMessage() {}
 
 func (x *HeldRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[82]
+	mi := &file_twg_v1_twg_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6985,7 +7212,7 @@ func (x *HeldRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeldRequest.ProtoReflect.Descriptor instead.
 func (*HeldRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{82}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *HeldRequest) GetStreams() []*Stream {
@@ -7004,7 +7231,7 @@ type CoverageResponse struct {
 
 func (x *CoverageResponse) Reset() {
 	*x = CoverageResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[83]
+	mi := &file_twg_v1_twg_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7016,7 +7243,7 @@ func (x *CoverageResponse) String() string {
 func (*CoverageResponse) ProtoMessage() {}
 
 func (x *CoverageResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[83]
+	mi := &file_twg_v1_twg_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7029,7 +7256,7 @@ func (x *CoverageResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageResponse.ProtoReflect.Descriptor instead.
 func (*CoverageResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{83}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *CoverageResponse) GetStreams() []*StreamCoverage {
@@ -7051,7 +7278,7 @@ type StreamCoverage struct {
 
 func (x *StreamCoverage) Reset() {
 	*x = StreamCoverage{}
-	mi := &file_twg_v1_twg_proto_msgTypes[84]
+	mi := &file_twg_v1_twg_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7063,7 +7290,7 @@ func (x *StreamCoverage) String() string {
 func (*StreamCoverage) ProtoMessage() {}
 
 func (x *StreamCoverage) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[84]
+	mi := &file_twg_v1_twg_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7076,7 +7303,7 @@ func (x *StreamCoverage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamCoverage.ProtoReflect.Descriptor instead.
 func (*StreamCoverage) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{84}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *StreamCoverage) GetStream() *Stream {
@@ -7116,7 +7343,7 @@ type CursorsRequest struct {
 
 func (x *CursorsRequest) Reset() {
 	*x = CursorsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[85]
+	mi := &file_twg_v1_twg_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7128,7 +7355,7 @@ func (x *CursorsRequest) String() string {
 func (*CursorsRequest) ProtoMessage() {}
 
 func (x *CursorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[85]
+	mi := &file_twg_v1_twg_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7141,7 +7368,7 @@ func (x *CursorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CursorsRequest.ProtoReflect.Descriptor instead.
 func (*CursorsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{85}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *CursorsRequest) GetStreams() []*Stream {
@@ -7160,7 +7387,7 @@ type CursorsResponse struct {
 
 func (x *CursorsResponse) Reset() {
 	*x = CursorsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[86]
+	mi := &file_twg_v1_twg_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7172,7 +7399,7 @@ func (x *CursorsResponse) String() string {
 func (*CursorsResponse) ProtoMessage() {}
 
 func (x *CursorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[86]
+	mi := &file_twg_v1_twg_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7185,7 +7412,7 @@ func (x *CursorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CursorsResponse.ProtoReflect.Descriptor instead.
 func (*CursorsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{86}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *CursorsResponse) GetCursors() []*Cursor {
@@ -7205,7 +7432,7 @@ type RecordRequest struct {
 
 func (x *RecordRequest) Reset() {
 	*x = RecordRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[87]
+	mi := &file_twg_v1_twg_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7217,7 +7444,7 @@ func (x *RecordRequest) String() string {
 func (*RecordRequest) ProtoMessage() {}
 
 func (x *RecordRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[87]
+	mi := &file_twg_v1_twg_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7230,7 +7457,7 @@ func (x *RecordRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordRequest.ProtoReflect.Descriptor instead.
 func (*RecordRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{87}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *RecordRequest) GetLane() string {
@@ -7265,7 +7492,7 @@ type CoverageRecord struct {
 
 func (x *CoverageRecord) Reset() {
 	*x = CoverageRecord{}
-	mi := &file_twg_v1_twg_proto_msgTypes[88]
+	mi := &file_twg_v1_twg_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7277,7 +7504,7 @@ func (x *CoverageRecord) String() string {
 func (*CoverageRecord) ProtoMessage() {}
 
 func (x *CoverageRecord) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[88]
+	mi := &file_twg_v1_twg_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7290,7 +7517,7 @@ func (x *CoverageRecord) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CoverageRecord.ProtoReflect.Descriptor instead.
 func (*CoverageRecord) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{88}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *CoverageRecord) GetStream() *Stream {
@@ -7350,7 +7577,7 @@ type RecordResponse struct {
 
 func (x *RecordResponse) Reset() {
 	*x = RecordResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[89]
+	mi := &file_twg_v1_twg_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7362,7 +7589,7 @@ func (x *RecordResponse) String() string {
 func (*RecordResponse) ProtoMessage() {}
 
 func (x *RecordResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[89]
+	mi := &file_twg_v1_twg_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7375,7 +7602,7 @@ func (x *RecordResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordResponse.ProtoReflect.Descriptor instead.
 func (*RecordResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{89}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{92}
 }
 
 type FloorsRequest struct {
@@ -7388,7 +7615,7 @@ type FloorsRequest struct {
 
 func (x *FloorsRequest) Reset() {
 	*x = FloorsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[90]
+	mi := &file_twg_v1_twg_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7400,7 +7627,7 @@ func (x *FloorsRequest) String() string {
 func (*FloorsRequest) ProtoMessage() {}
 
 func (x *FloorsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[90]
+	mi := &file_twg_v1_twg_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7413,7 +7640,7 @@ func (x *FloorsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FloorsRequest.ProtoReflect.Descriptor instead.
 func (*FloorsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{90}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *FloorsRequest) GetLane() string {
@@ -7439,7 +7666,7 @@ type FloorsResponse struct {
 
 func (x *FloorsResponse) Reset() {
 	*x = FloorsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[91]
+	mi := &file_twg_v1_twg_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7451,7 +7678,7 @@ func (x *FloorsResponse) String() string {
 func (*FloorsResponse) ProtoMessage() {}
 
 func (x *FloorsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[91]
+	mi := &file_twg_v1_twg_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7464,7 +7691,7 @@ func (x *FloorsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FloorsResponse.ProtoReflect.Descriptor instead.
 func (*FloorsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{91}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *FloorsResponse) GetStreams() []*StreamFloors {
@@ -7485,7 +7712,7 @@ type StreamFloors struct {
 
 func (x *StreamFloors) Reset() {
 	*x = StreamFloors{}
-	mi := &file_twg_v1_twg_proto_msgTypes[92]
+	mi := &file_twg_v1_twg_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7497,7 +7724,7 @@ func (x *StreamFloors) String() string {
 func (*StreamFloors) ProtoMessage() {}
 
 func (x *StreamFloors) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[92]
+	mi := &file_twg_v1_twg_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7510,7 +7737,7 @@ func (x *StreamFloors) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamFloors.ProtoReflect.Descriptor instead.
 func (*StreamFloors) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{92}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *StreamFloors) GetStream() *Stream {
@@ -7556,7 +7783,7 @@ type RecoveryWindow struct {
 
 func (x *RecoveryWindow) Reset() {
 	*x = RecoveryWindow{}
-	mi := &file_twg_v1_twg_proto_msgTypes[93]
+	mi := &file_twg_v1_twg_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7568,7 +7795,7 @@ func (x *RecoveryWindow) String() string {
 func (*RecoveryWindow) ProtoMessage() {}
 
 func (x *RecoveryWindow) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[93]
+	mi := &file_twg_v1_twg_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7581,7 +7808,7 @@ func (x *RecoveryWindow) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecoveryWindow.ProtoReflect.Descriptor instead.
 func (*RecoveryWindow) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{93}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *RecoveryWindow) GetId() uint64 {
@@ -7672,7 +7899,7 @@ type WindowsRequest struct {
 
 func (x *WindowsRequest) Reset() {
 	*x = WindowsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[94]
+	mi := &file_twg_v1_twg_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7684,7 +7911,7 @@ func (x *WindowsRequest) String() string {
 func (*WindowsRequest) ProtoMessage() {}
 
 func (x *WindowsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[94]
+	mi := &file_twg_v1_twg_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7697,7 +7924,7 @@ func (x *WindowsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WindowsRequest.ProtoReflect.Descriptor instead.
 func (*WindowsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{94}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *WindowsRequest) GetLane() string {
@@ -7723,7 +7950,7 @@ type WindowsResponse struct {
 
 func (x *WindowsResponse) Reset() {
 	*x = WindowsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[95]
+	mi := &file_twg_v1_twg_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7735,7 +7962,7 @@ func (x *WindowsResponse) String() string {
 func (*WindowsResponse) ProtoMessage() {}
 
 func (x *WindowsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[95]
+	mi := &file_twg_v1_twg_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7748,7 +7975,7 @@ func (x *WindowsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WindowsResponse.ProtoReflect.Descriptor instead.
 func (*WindowsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{95}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *WindowsResponse) GetWindows() []*RecoveryWindow {
@@ -7768,7 +7995,7 @@ type PlanWindowsRequest struct {
 
 func (x *PlanWindowsRequest) Reset() {
 	*x = PlanWindowsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[96]
+	mi := &file_twg_v1_twg_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7780,7 +8007,7 @@ func (x *PlanWindowsRequest) String() string {
 func (*PlanWindowsRequest) ProtoMessage() {}
 
 func (x *PlanWindowsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[96]
+	mi := &file_twg_v1_twg_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7793,7 +8020,7 @@ func (x *PlanWindowsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanWindowsRequest.ProtoReflect.Descriptor instead.
 func (*PlanWindowsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{96}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *PlanWindowsRequest) GetLane() string {
@@ -7820,7 +8047,7 @@ type PlanWindowsResponse struct {
 
 func (x *PlanWindowsResponse) Reset() {
 	*x = PlanWindowsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[97]
+	mi := &file_twg_v1_twg_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7832,7 +8059,7 @@ func (x *PlanWindowsResponse) String() string {
 func (*PlanWindowsResponse) ProtoMessage() {}
 
 func (x *PlanWindowsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[97]
+	mi := &file_twg_v1_twg_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7845,7 +8072,7 @@ func (x *PlanWindowsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PlanWindowsResponse.ProtoReflect.Descriptor instead.
 func (*PlanWindowsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{97}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *PlanWindowsResponse) GetInserted() []*RecoveryWindow {
@@ -7869,7 +8096,7 @@ type ClaimWindowRequest struct {
 
 func (x *ClaimWindowRequest) Reset() {
 	*x = ClaimWindowRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[98]
+	mi := &file_twg_v1_twg_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7881,7 +8108,7 @@ func (x *ClaimWindowRequest) String() string {
 func (*ClaimWindowRequest) ProtoMessage() {}
 
 func (x *ClaimWindowRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[98]
+	mi := &file_twg_v1_twg_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7894,7 +8121,7 @@ func (x *ClaimWindowRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimWindowRequest.ProtoReflect.Descriptor instead.
 func (*ClaimWindowRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{98}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *ClaimWindowRequest) GetLane() string {
@@ -7941,7 +8168,7 @@ type ClaimWindowResponse struct {
 
 func (x *ClaimWindowResponse) Reset() {
 	*x = ClaimWindowResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[99]
+	mi := &file_twg_v1_twg_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7953,7 +8180,7 @@ func (x *ClaimWindowResponse) String() string {
 func (*ClaimWindowResponse) ProtoMessage() {}
 
 func (x *ClaimWindowResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[99]
+	mi := &file_twg_v1_twg_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7966,7 +8193,7 @@ func (x *ClaimWindowResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimWindowResponse.ProtoReflect.Descriptor instead.
 func (*ClaimWindowResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{99}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *ClaimWindowResponse) GetWindow() *RecoveryWindow {
@@ -7987,7 +8214,7 @@ type RenewWindowRequest struct {
 
 func (x *RenewWindowRequest) Reset() {
 	*x = RenewWindowRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[100]
+	mi := &file_twg_v1_twg_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7999,7 +8226,7 @@ func (x *RenewWindowRequest) String() string {
 func (*RenewWindowRequest) ProtoMessage() {}
 
 func (x *RenewWindowRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[100]
+	mi := &file_twg_v1_twg_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8012,7 +8239,7 @@ func (x *RenewWindowRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewWindowRequest.ProtoReflect.Descriptor instead.
 func (*RenewWindowRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{100}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *RenewWindowRequest) GetId() uint64 {
@@ -8045,7 +8272,7 @@ type RenewWindowResponse struct {
 
 func (x *RenewWindowResponse) Reset() {
 	*x = RenewWindowResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[101]
+	mi := &file_twg_v1_twg_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8057,7 +8284,7 @@ func (x *RenewWindowResponse) String() string {
 func (*RenewWindowResponse) ProtoMessage() {}
 
 func (x *RenewWindowResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[101]
+	mi := &file_twg_v1_twg_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8070,7 +8297,7 @@ func (x *RenewWindowResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewWindowResponse.ProtoReflect.Descriptor instead.
 func (*RenewWindowResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{101}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *RenewWindowResponse) GetLeaseVersion() uint64 {
@@ -8096,7 +8323,7 @@ type CompleteWindowRequest struct {
 
 func (x *CompleteWindowRequest) Reset() {
 	*x = CompleteWindowRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[102]
+	mi := &file_twg_v1_twg_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8108,7 +8335,7 @@ func (x *CompleteWindowRequest) String() string {
 func (*CompleteWindowRequest) ProtoMessage() {}
 
 func (x *CompleteWindowRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[102]
+	mi := &file_twg_v1_twg_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8121,7 +8348,7 @@ func (x *CompleteWindowRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompleteWindowRequest.ProtoReflect.Descriptor instead.
 func (*CompleteWindowRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{102}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *CompleteWindowRequest) GetId() uint64 {
@@ -8167,7 +8394,7 @@ type CompleteWindowResponse struct {
 
 func (x *CompleteWindowResponse) Reset() {
 	*x = CompleteWindowResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[103]
+	mi := &file_twg_v1_twg_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8179,7 +8406,7 @@ func (x *CompleteWindowResponse) String() string {
 func (*CompleteWindowResponse) ProtoMessage() {}
 
 func (x *CompleteWindowResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[103]
+	mi := &file_twg_v1_twg_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8192,7 +8419,7 @@ func (x *CompleteWindowResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompleteWindowResponse.ProtoReflect.Descriptor instead.
 func (*CompleteWindowResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{103}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{106}
 }
 
 // Every claim has an id.
@@ -8205,7 +8432,7 @@ type ClaimWindowsRequest struct {
 
 func (x *ClaimWindowsRequest) Reset() {
 	*x = ClaimWindowsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[104]
+	mi := &file_twg_v1_twg_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8217,7 +8444,7 @@ func (x *ClaimWindowsRequest) String() string {
 func (*ClaimWindowsRequest) ProtoMessage() {}
 
 func (x *ClaimWindowsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[104]
+	mi := &file_twg_v1_twg_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8230,7 +8457,7 @@ func (x *ClaimWindowsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimWindowsRequest.ProtoReflect.Descriptor instead.
 func (*ClaimWindowsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{104}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *ClaimWindowsRequest) GetClaims() []*ClaimWindowRequest {
@@ -8249,7 +8476,7 @@ type ClaimWindowsResponse struct {
 
 func (x *ClaimWindowsResponse) Reset() {
 	*x = ClaimWindowsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[105]
+	mi := &file_twg_v1_twg_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8261,7 +8488,7 @@ func (x *ClaimWindowsResponse) String() string {
 func (*ClaimWindowsResponse) ProtoMessage() {}
 
 func (x *ClaimWindowsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[105]
+	mi := &file_twg_v1_twg_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8274,7 +8501,7 @@ func (x *ClaimWindowsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClaimWindowsResponse.ProtoReflect.Descriptor instead.
 func (*ClaimWindowsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{105}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *ClaimWindowsResponse) GetWindows() []*RecoveryWindow {
@@ -8295,7 +8522,7 @@ type RenewWindowsRequest struct {
 
 func (x *RenewWindowsRequest) Reset() {
 	*x = RenewWindowsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[106]
+	mi := &file_twg_v1_twg_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8307,7 +8534,7 @@ func (x *RenewWindowsRequest) String() string {
 func (*RenewWindowsRequest) ProtoMessage() {}
 
 func (x *RenewWindowsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[106]
+	mi := &file_twg_v1_twg_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8320,7 +8547,7 @@ func (x *RenewWindowsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewWindowsRequest.ProtoReflect.Descriptor instead.
 func (*RenewWindowsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{106}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *RenewWindowsRequest) GetLeases() []*WindowLease {
@@ -8347,7 +8574,7 @@ type WindowLease struct {
 
 func (x *WindowLease) Reset() {
 	*x = WindowLease{}
-	mi := &file_twg_v1_twg_proto_msgTypes[107]
+	mi := &file_twg_v1_twg_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8359,7 +8586,7 @@ func (x *WindowLease) String() string {
 func (*WindowLease) ProtoMessage() {}
 
 func (x *WindowLease) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[107]
+	mi := &file_twg_v1_twg_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8372,7 +8599,7 @@ func (x *WindowLease) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WindowLease.ProtoReflect.Descriptor instead.
 func (*WindowLease) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{107}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *WindowLease) GetId() uint64 {
@@ -8397,7 +8624,7 @@ type RenewWindowsResponse struct {
 
 func (x *RenewWindowsResponse) Reset() {
 	*x = RenewWindowsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[108]
+	mi := &file_twg_v1_twg_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8409,7 +8636,7 @@ func (x *RenewWindowsResponse) String() string {
 func (*RenewWindowsResponse) ProtoMessage() {}
 
 func (x *RenewWindowsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[108]
+	mi := &file_twg_v1_twg_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8422,7 +8649,7 @@ func (x *RenewWindowsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RenewWindowsResponse.ProtoReflect.Descriptor instead.
 func (*RenewWindowsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{108}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{111}
 }
 
 // Completions that are fenced are passed over. After an error, any of the others
@@ -8436,7 +8663,7 @@ type CompleteWindowsRequest struct {
 
 func (x *CompleteWindowsRequest) Reset() {
 	*x = CompleteWindowsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[109]
+	mi := &file_twg_v1_twg_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8448,7 +8675,7 @@ func (x *CompleteWindowsRequest) String() string {
 func (*CompleteWindowsRequest) ProtoMessage() {}
 
 func (x *CompleteWindowsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[109]
+	mi := &file_twg_v1_twg_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8461,7 +8688,7 @@ func (x *CompleteWindowsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompleteWindowsRequest.ProtoReflect.Descriptor instead.
 func (*CompleteWindowsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{109}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *CompleteWindowsRequest) GetCompletions() []*CompleteWindowRequest {
@@ -8486,7 +8713,7 @@ type StreamsRequest struct {
 
 func (x *StreamsRequest) Reset() {
 	*x = StreamsRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[110]
+	mi := &file_twg_v1_twg_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8498,7 +8725,7 @@ func (x *StreamsRequest) String() string {
 func (*StreamsRequest) ProtoMessage() {}
 
 func (x *StreamsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[110]
+	mi := &file_twg_v1_twg_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8511,7 +8738,7 @@ func (x *StreamsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamsRequest.ProtoReflect.Descriptor instead.
 func (*StreamsRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{110}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *StreamsRequest) GetLacking() string {
@@ -8553,7 +8780,7 @@ type StreamsResponse struct {
 
 func (x *StreamsResponse) Reset() {
 	*x = StreamsResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[111]
+	mi := &file_twg_v1_twg_proto_msgTypes[114]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8565,7 +8792,7 @@ func (x *StreamsResponse) String() string {
 func (*StreamsResponse) ProtoMessage() {}
 
 func (x *StreamsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[111]
+	mi := &file_twg_v1_twg_proto_msgTypes[114]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8578,7 +8805,7 @@ func (x *StreamsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StreamsResponse.ProtoReflect.Descriptor instead.
 func (*StreamsResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{111}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{114}
 }
 
 func (x *StreamsResponse) GetStreams() []*Stream {
@@ -8608,7 +8835,7 @@ type PruneRequest struct {
 
 func (x *PruneRequest) Reset() {
 	*x = PruneRequest{}
-	mi := &file_twg_v1_twg_proto_msgTypes[112]
+	mi := &file_twg_v1_twg_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8620,7 +8847,7 @@ func (x *PruneRequest) String() string {
 func (*PruneRequest) ProtoMessage() {}
 
 func (x *PruneRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[112]
+	mi := &file_twg_v1_twg_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8633,7 +8860,7 @@ func (x *PruneRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PruneRequest.ProtoReflect.Descriptor instead.
 func (*PruneRequest) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{112}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *PruneRequest) GetStreams() []*PruneStream {
@@ -8664,7 +8891,7 @@ type PruneStream struct {
 
 func (x *PruneStream) Reset() {
 	*x = PruneStream{}
-	mi := &file_twg_v1_twg_proto_msgTypes[113]
+	mi := &file_twg_v1_twg_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8676,7 +8903,7 @@ func (x *PruneStream) String() string {
 func (*PruneStream) ProtoMessage() {}
 
 func (x *PruneStream) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[113]
+	mi := &file_twg_v1_twg_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8689,7 +8916,7 @@ func (x *PruneStream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PruneStream.ProtoReflect.Descriptor instead.
 func (*PruneStream) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{113}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *PruneStream) GetStream() *Stream {
@@ -8722,7 +8949,7 @@ type PruneResponse struct {
 
 func (x *PruneResponse) Reset() {
 	*x = PruneResponse{}
-	mi := &file_twg_v1_twg_proto_msgTypes[114]
+	mi := &file_twg_v1_twg_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8734,7 +8961,7 @@ func (x *PruneResponse) String() string {
 func (*PruneResponse) ProtoMessage() {}
 
 func (x *PruneResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[114]
+	mi := &file_twg_v1_twg_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8747,7 +8974,7 @@ func (x *PruneResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PruneResponse.ProtoReflect.Descriptor instead.
 func (*PruneResponse) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{114}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *PruneResponse) GetStreams() []*PrunedStream {
@@ -8768,7 +8995,7 @@ type PrunedStream struct {
 
 func (x *PrunedStream) Reset() {
 	*x = PrunedStream{}
-	mi := &file_twg_v1_twg_proto_msgTypes[115]
+	mi := &file_twg_v1_twg_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8780,7 +9007,7 @@ func (x *PrunedStream) String() string {
 func (*PrunedStream) ProtoMessage() {}
 
 func (x *PrunedStream) ProtoReflect() protoreflect.Message {
-	mi := &file_twg_v1_twg_proto_msgTypes[115]
+	mi := &file_twg_v1_twg_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8793,7 +9020,7 @@ func (x *PrunedStream) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PrunedStream.ProtoReflect.Descriptor instead.
 func (*PrunedStream) Descriptor() ([]byte, []int) {
-	return file_twg_v1_twg_proto_rawDescGZIP(), []int{115}
+	return file_twg_v1_twg_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *PrunedStream) GetStream() *Stream {
@@ -8987,7 +9214,7 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x04Pong\x12\x14\n" +
 	"\x05nonce\x18\x01 \x01(\x04R\x05nonce\x12\x1d\n" +
 	"\n" +
-	"oldest_seq\x18\x02 \x01(\x04R\toldestSeq\"\x9f\x03\n" +
+	"oldest_seq\x18\x02 \x01(\x04R\toldestSeq\"\xcf\x03\n" +
 	"\rSourceCommand\x12(\n" +
 	"\x04open\x18\x01 \x01(\v2\x12.twg.v1.OpenSourceH\x00R\x04open\x12(\n" +
 	"\x06credit\x18\x02 \x01(\v2\x0e.twg.v1.CreditH\x00R\x06credit\x12%\n" +
@@ -8999,8 +9226,9 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x04ping\x18\b \x01(\v2\f.twg.v1.PingH\x00R\x04ping\x12\"\n" +
 	"\x04pong\x18\t \x01(\v2\f.twg.v1.PongH\x00R\x04pong\x12%\n" +
 	"\x05drain\x18\n" +
-	" \x01(\v2\r.twg.v1.DrainH\x00R\x05drainB\x05\n" +
-	"\x03msg\"\xde\x05\n" +
+	" \x01(\v2\r.twg.v1.DrainH\x00R\x05drain\x12.\n" +
+	"\brecalled\x18\v \x01(\v2\x10.twg.v1.RecalledH\x00R\brecalledB\x05\n" +
+	"\x03msg\"\x88\x06\n" +
 	"\vSourceEvent\x12(\n" +
 	"\x06opened\x18\x01 \x01(\v2\x0e.twg.v1.OpenedH\x00R\x06opened\x12+\n" +
 	"\x05batch\x18\x02 \x01(\v2\x13.twg.v1.SourceBatchH\x00R\x05batch\x12.\n" +
@@ -9019,13 +9247,15 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x04ping\x18\x0e \x01(\v2\f.twg.v1.PingH\x00R\x04ping\x12\"\n" +
 	"\x04pong\x18\x0f \x01(\v2\f.twg.v1.PongH\x00R\x04pong\x12+\n" +
 	"\astarted\x18\x10 \x01(\v2\x0f.twg.v1.StartedH\x00R\astarted\x12+\n" +
-	"\adrained\x18\x11 \x01(\v2\x0f.twg.v1.DrainedH\x00R\adrainedB\x05\n" +
-	"\x03msg\"h\n" +
+	"\adrained\x18\x11 \x01(\v2\x0f.twg.v1.DrainedH\x00R\adrained\x12(\n" +
+	"\x06recall\x18\x12 \x01(\v2\x0e.twg.v1.RecallH\x00R\x06recallB\x05\n" +
+	"\x03msg\"\x82\x01\n" +
 	"\n" +
 	"OpenSource\x12&\n" +
 	"\x06limits\x18\x01 \x01(\v2\x0e.twg.v1.LimitsR\x06limits\x12\x1a\n" +
 	"\bpipeline\x18\x02 \x01(\tR\bpipeline\x12\x16\n" +
-	"\x06bypass\x18\x03 \x01(\x04R\x06bypass\"\b\n" +
+	"\x06bypass\x18\x03 \x01(\x04R\x06bypass\x12\x18\n" +
+	"\arecalls\x18\x04 \x01(\bR\arecalls\"\b\n" +
 	"\x06Opened\"8\n" +
 	"\x06Credit\x12\x14\n" +
 	"\x05bytes\x18\x01 \x01(\x03R\x05bytes\x12\x18\n" +
@@ -9098,7 +9328,20 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\arequest\x18\x01 \x01(\x04R\arequest\"H\n" +
 	"\aDrained\x12\x18\n" +
 	"\arequest\x18\x01 \x01(\x04R\arequest\x12#\n" +
-	"\x05error\x18\x02 \x01(\v2\r.twg.v1.ErrorR\x05error\"?\n" +
+	"\x05error\x18\x02 \x01(\v2\r.twg.v1.ErrorR\x05error\"_\n" +
+	"\x06Recall\x12\x18\n" +
+	"\arequest\x18\x01 \x01(\x04R\arequest\x12\x1a\n" +
+	"\bsuffixes\x18\x02 \x03(\fR\bsuffixes\x12\x1f\n" +
+	"\vdeadline_ms\x18\x03 \x01(\x03R\n" +
+	"deadlineMs\"\x9d\x01\n" +
+	"\bRecalled\x12\x18\n" +
+	"\arequest\x18\x01 \x01(\x04R\arequest\x120\n" +
+	"\astreams\x18\x02 \x03(\v2\x16.twg.v1.RecalledStreamR\astreams\x12#\n" +
+	"\x05error\x18\x03 \x01(\v2\r.twg.v1.ErrorR\x05error\x12 \n" +
+	"\vunsupported\x18\x04 \x01(\bR\vunsupported\"L\n" +
+	"\x0eRecalledStream\x12&\n" +
+	"\x06stream\x18\x01 \x01(\v2\x0e.twg.v1.StreamR\x06stream\x12\x12\n" +
+	"\x04next\x18\x02 \x01(\x03R\x04next\"?\n" +
 	"\bRevoking\x12\x12\n" +
 	"\x04runs\x18\x01 \x03(\x04R\x04runs\x12\x1f\n" +
 	"\vdeadline_ms\x18\x02 \x01(\x03R\n" +
@@ -9503,7 +9746,7 @@ func file_twg_v1_twg_proto_rawDescGZIP() []byte {
 }
 
 var file_twg_v1_twg_proto_enumTypes = make([]protoimpl.EnumInfo, 14)
-var file_twg_v1_twg_proto_msgTypes = make([]protoimpl.MessageInfo, 116)
+var file_twg_v1_twg_proto_msgTypes = make([]protoimpl.MessageInfo, 119)
 var file_twg_v1_twg_proto_goTypes = []any{
 	(PluginKind)(0),                // 0: twg.v1.PluginKind
 	(PositionRegime)(0),            // 1: twg.v1.PositionRegime
@@ -9564,77 +9807,80 @@ var file_twg_v1_twg_proto_goTypes = []any{
 	(*Dropped)(nil),                // 56: twg.v1.Dropped
 	(*Drain)(nil),                  // 57: twg.v1.Drain
 	(*Drained)(nil),                // 58: twg.v1.Drained
-	(*Revoking)(nil),               // 59: twg.v1.Revoking
-	(*Lost)(nil),                   // 60: twg.v1.Lost
-	(*Gap)(nil),                    // 61: twg.v1.Gap
-	(*Lag)(nil),                    // 62: twg.v1.Lag
-	(*TopicStates)(nil),            // 63: twg.v1.TopicStates
-	(*TopicState)(nil),             // 64: twg.v1.TopicState
-	(*StreamEnd)(nil),              // 65: twg.v1.StreamEnd
-	(*Ended)(nil),                  // 66: twg.v1.Ended
-	(*Stop)(nil),                   // 67: twg.v1.Stop
-	(*Stopped)(nil),                // 68: twg.v1.Stopped
-	(*SinkCommand)(nil),            // 69: twg.v1.SinkCommand
-	(*SinkEvent)(nil),              // 70: twg.v1.SinkEvent
-	(*OpenSink)(nil),               // 71: twg.v1.OpenSink
-	(*SinkBatch)(nil),              // 72: twg.v1.SinkBatch
-	(*Typed)(nil),                  // 73: twg.v1.Typed
-	(*TableRows)(nil),              // 74: twg.v1.TableRows
-	(*Refusal)(nil),                // 75: twg.v1.Refusal
-	(*ReadTableRequest)(nil),       // 76: twg.v1.ReadTableRequest
-	(*TableValues)(nil),            // 77: twg.v1.TableValues
-	(*ListRefusedRequest)(nil),     // 78: twg.v1.ListRefusedRequest
-	(*RefusedRecord)(nil),          // 79: twg.v1.RefusedRecord
-	(*RowRange)(nil),               // 80: twg.v1.RowRange
-	(*Flush)(nil),                  // 81: twg.v1.Flush
-	(*Flushed)(nil),                // 82: twg.v1.Flushed
-	(*Receipt)(nil),                // 83: twg.v1.Receipt
-	(*Outcome)(nil),                // 84: twg.v1.Outcome
-	(*RejectedRow)(nil),            // 85: twg.v1.RejectedRow
-	(*ReplayRequest)(nil),          // 86: twg.v1.ReplayRequest
-	(*ReplayWindowsRequest)(nil),   // 87: twg.v1.ReplayWindowsRequest
-	(*ReplayWindow)(nil),           // 88: twg.v1.ReplayWindow
-	(*ReplayEvent)(nil),            // 89: twg.v1.ReplayEvent
-	(*ReplayBatch)(nil),            // 90: twg.v1.ReplayBatch
-	(*ReplayDone)(nil),             // 91: twg.v1.ReplayDone
-	(*AcquireRequest)(nil),         // 92: twg.v1.AcquireRequest
-	(*AcquireResponse)(nil),        // 93: twg.v1.AcquireResponse
-	(*AcquiredEpoch)(nil),          // 94: twg.v1.AcquiredEpoch
-	(*CoverageRequest)(nil),        // 95: twg.v1.CoverageRequest
-	(*HeldRequest)(nil),            // 96: twg.v1.HeldRequest
-	(*CoverageResponse)(nil),       // 97: twg.v1.CoverageResponse
-	(*StreamCoverage)(nil),         // 98: twg.v1.StreamCoverage
-	(*CursorsRequest)(nil),         // 99: twg.v1.CursorsRequest
-	(*CursorsResponse)(nil),        // 100: twg.v1.CursorsResponse
-	(*RecordRequest)(nil),          // 101: twg.v1.RecordRequest
-	(*CoverageRecord)(nil),         // 102: twg.v1.CoverageRecord
-	(*RecordResponse)(nil),         // 103: twg.v1.RecordResponse
-	(*FloorsRequest)(nil),          // 104: twg.v1.FloorsRequest
-	(*FloorsResponse)(nil),         // 105: twg.v1.FloorsResponse
-	(*StreamFloors)(nil),           // 106: twg.v1.StreamFloors
-	(*RecoveryWindow)(nil),         // 107: twg.v1.RecoveryWindow
-	(*WindowsRequest)(nil),         // 108: twg.v1.WindowsRequest
-	(*WindowsResponse)(nil),        // 109: twg.v1.WindowsResponse
-	(*PlanWindowsRequest)(nil),     // 110: twg.v1.PlanWindowsRequest
-	(*PlanWindowsResponse)(nil),    // 111: twg.v1.PlanWindowsResponse
-	(*ClaimWindowRequest)(nil),     // 112: twg.v1.ClaimWindowRequest
-	(*ClaimWindowResponse)(nil),    // 113: twg.v1.ClaimWindowResponse
-	(*RenewWindowRequest)(nil),     // 114: twg.v1.RenewWindowRequest
-	(*RenewWindowResponse)(nil),    // 115: twg.v1.RenewWindowResponse
-	(*CompleteWindowRequest)(nil),  // 116: twg.v1.CompleteWindowRequest
-	(*CompleteWindowResponse)(nil), // 117: twg.v1.CompleteWindowResponse
-	(*ClaimWindowsRequest)(nil),    // 118: twg.v1.ClaimWindowsRequest
-	(*ClaimWindowsResponse)(nil),   // 119: twg.v1.ClaimWindowsResponse
-	(*RenewWindowsRequest)(nil),    // 120: twg.v1.RenewWindowsRequest
-	(*WindowLease)(nil),            // 121: twg.v1.WindowLease
-	(*RenewWindowsResponse)(nil),   // 122: twg.v1.RenewWindowsResponse
-	(*CompleteWindowsRequest)(nil), // 123: twg.v1.CompleteWindowsRequest
-	(*StreamsRequest)(nil),         // 124: twg.v1.StreamsRequest
-	(*StreamsResponse)(nil),        // 125: twg.v1.StreamsResponse
-	(*PruneRequest)(nil),           // 126: twg.v1.PruneRequest
-	(*PruneStream)(nil),            // 127: twg.v1.PruneStream
-	(*PruneResponse)(nil),          // 128: twg.v1.PruneResponse
-	(*PrunedStream)(nil),           // 129: twg.v1.PrunedStream
+	(*Recall)(nil),                 // 59: twg.v1.Recall
+	(*Recalled)(nil),               // 60: twg.v1.Recalled
+	(*RecalledStream)(nil),         // 61: twg.v1.RecalledStream
+	(*Revoking)(nil),               // 62: twg.v1.Revoking
+	(*Lost)(nil),                   // 63: twg.v1.Lost
+	(*Gap)(nil),                    // 64: twg.v1.Gap
+	(*Lag)(nil),                    // 65: twg.v1.Lag
+	(*TopicStates)(nil),            // 66: twg.v1.TopicStates
+	(*TopicState)(nil),             // 67: twg.v1.TopicState
+	(*StreamEnd)(nil),              // 68: twg.v1.StreamEnd
+	(*Ended)(nil),                  // 69: twg.v1.Ended
+	(*Stop)(nil),                   // 70: twg.v1.Stop
+	(*Stopped)(nil),                // 71: twg.v1.Stopped
+	(*SinkCommand)(nil),            // 72: twg.v1.SinkCommand
+	(*SinkEvent)(nil),              // 73: twg.v1.SinkEvent
+	(*OpenSink)(nil),               // 74: twg.v1.OpenSink
+	(*SinkBatch)(nil),              // 75: twg.v1.SinkBatch
+	(*Typed)(nil),                  // 76: twg.v1.Typed
+	(*TableRows)(nil),              // 77: twg.v1.TableRows
+	(*Refusal)(nil),                // 78: twg.v1.Refusal
+	(*ReadTableRequest)(nil),       // 79: twg.v1.ReadTableRequest
+	(*TableValues)(nil),            // 80: twg.v1.TableValues
+	(*ListRefusedRequest)(nil),     // 81: twg.v1.ListRefusedRequest
+	(*RefusedRecord)(nil),          // 82: twg.v1.RefusedRecord
+	(*RowRange)(nil),               // 83: twg.v1.RowRange
+	(*Flush)(nil),                  // 84: twg.v1.Flush
+	(*Flushed)(nil),                // 85: twg.v1.Flushed
+	(*Receipt)(nil),                // 86: twg.v1.Receipt
+	(*Outcome)(nil),                // 87: twg.v1.Outcome
+	(*RejectedRow)(nil),            // 88: twg.v1.RejectedRow
+	(*ReplayRequest)(nil),          // 89: twg.v1.ReplayRequest
+	(*ReplayWindowsRequest)(nil),   // 90: twg.v1.ReplayWindowsRequest
+	(*ReplayWindow)(nil),           // 91: twg.v1.ReplayWindow
+	(*ReplayEvent)(nil),            // 92: twg.v1.ReplayEvent
+	(*ReplayBatch)(nil),            // 93: twg.v1.ReplayBatch
+	(*ReplayDone)(nil),             // 94: twg.v1.ReplayDone
+	(*AcquireRequest)(nil),         // 95: twg.v1.AcquireRequest
+	(*AcquireResponse)(nil),        // 96: twg.v1.AcquireResponse
+	(*AcquiredEpoch)(nil),          // 97: twg.v1.AcquiredEpoch
+	(*CoverageRequest)(nil),        // 98: twg.v1.CoverageRequest
+	(*HeldRequest)(nil),            // 99: twg.v1.HeldRequest
+	(*CoverageResponse)(nil),       // 100: twg.v1.CoverageResponse
+	(*StreamCoverage)(nil),         // 101: twg.v1.StreamCoverage
+	(*CursorsRequest)(nil),         // 102: twg.v1.CursorsRequest
+	(*CursorsResponse)(nil),        // 103: twg.v1.CursorsResponse
+	(*RecordRequest)(nil),          // 104: twg.v1.RecordRequest
+	(*CoverageRecord)(nil),         // 105: twg.v1.CoverageRecord
+	(*RecordResponse)(nil),         // 106: twg.v1.RecordResponse
+	(*FloorsRequest)(nil),          // 107: twg.v1.FloorsRequest
+	(*FloorsResponse)(nil),         // 108: twg.v1.FloorsResponse
+	(*StreamFloors)(nil),           // 109: twg.v1.StreamFloors
+	(*RecoveryWindow)(nil),         // 110: twg.v1.RecoveryWindow
+	(*WindowsRequest)(nil),         // 111: twg.v1.WindowsRequest
+	(*WindowsResponse)(nil),        // 112: twg.v1.WindowsResponse
+	(*PlanWindowsRequest)(nil),     // 113: twg.v1.PlanWindowsRequest
+	(*PlanWindowsResponse)(nil),    // 114: twg.v1.PlanWindowsResponse
+	(*ClaimWindowRequest)(nil),     // 115: twg.v1.ClaimWindowRequest
+	(*ClaimWindowResponse)(nil),    // 116: twg.v1.ClaimWindowResponse
+	(*RenewWindowRequest)(nil),     // 117: twg.v1.RenewWindowRequest
+	(*RenewWindowResponse)(nil),    // 118: twg.v1.RenewWindowResponse
+	(*CompleteWindowRequest)(nil),  // 119: twg.v1.CompleteWindowRequest
+	(*CompleteWindowResponse)(nil), // 120: twg.v1.CompleteWindowResponse
+	(*ClaimWindowsRequest)(nil),    // 121: twg.v1.ClaimWindowsRequest
+	(*ClaimWindowsResponse)(nil),   // 122: twg.v1.ClaimWindowsResponse
+	(*RenewWindowsRequest)(nil),    // 123: twg.v1.RenewWindowsRequest
+	(*WindowLease)(nil),            // 124: twg.v1.WindowLease
+	(*RenewWindowsResponse)(nil),   // 125: twg.v1.RenewWindowsResponse
+	(*CompleteWindowsRequest)(nil), // 126: twg.v1.CompleteWindowsRequest
+	(*StreamsRequest)(nil),         // 127: twg.v1.StreamsRequest
+	(*StreamsResponse)(nil),        // 128: twg.v1.StreamsResponse
+	(*PruneRequest)(nil),           // 129: twg.v1.PruneRequest
+	(*PruneStream)(nil),            // 130: twg.v1.PruneStream
+	(*PruneResponse)(nil),          // 131: twg.v1.PruneResponse
+	(*PrunedStream)(nil),           // 132: twg.v1.PrunedStream
 }
 var file_twg_v1_twg_proto_depIdxs = []int32{
 	0,   // 0: twg.v1.DescribeResponse.kind:type_name -> twg.v1.PluginKind
@@ -9664,192 +9910,197 @@ var file_twg_v1_twg_proto_depIdxs = []int32{
 	51,  // 24: twg.v1.SourceCommand.commit:type_name -> twg.v1.Commit
 	55,  // 25: twg.v1.SourceCommand.drop:type_name -> twg.v1.Drop
 	44,  // 26: twg.v1.SourceCommand.resolve:type_name -> twg.v1.Resolve
-	67,  // 27: twg.v1.SourceCommand.stop:type_name -> twg.v1.Stop
+	70,  // 27: twg.v1.SourceCommand.stop:type_name -> twg.v1.Stop
 	34,  // 28: twg.v1.SourceCommand.ping:type_name -> twg.v1.Ping
 	35,  // 29: twg.v1.SourceCommand.pong:type_name -> twg.v1.Pong
 	57,  // 30: twg.v1.SourceCommand.drain:type_name -> twg.v1.Drain
-	39,  // 31: twg.v1.SourceEvent.opened:type_name -> twg.v1.Opened
-	41,  // 32: twg.v1.SourceEvent.batch:type_name -> twg.v1.SourceBatch
-	42,  // 33: twg.v1.SourceEvent.assigned:type_name -> twg.v1.Assigned
-	59,  // 34: twg.v1.SourceEvent.revoking:type_name -> twg.v1.Revoking
-	60,  // 35: twg.v1.SourceEvent.lost:type_name -> twg.v1.Lost
-	61,  // 36: twg.v1.SourceEvent.gap:type_name -> twg.v1.Gap
-	62,  // 37: twg.v1.SourceEvent.lag:type_name -> twg.v1.Lag
-	66,  // 38: twg.v1.SourceEvent.ended:type_name -> twg.v1.Ended
-	53,  // 39: twg.v1.SourceEvent.committed:type_name -> twg.v1.Committed
-	46,  // 40: twg.v1.SourceEvent.resolved:type_name -> twg.v1.Resolved
-	56,  // 41: twg.v1.SourceEvent.dropped:type_name -> twg.v1.Dropped
-	32,  // 42: twg.v1.SourceEvent.error:type_name -> twg.v1.Error
-	68,  // 43: twg.v1.SourceEvent.stopped:type_name -> twg.v1.Stopped
-	34,  // 44: twg.v1.SourceEvent.ping:type_name -> twg.v1.Ping
-	35,  // 45: twg.v1.SourceEvent.pong:type_name -> twg.v1.Pong
-	50,  // 46: twg.v1.SourceEvent.started:type_name -> twg.v1.Started
-	58,  // 47: twg.v1.SourceEvent.drained:type_name -> twg.v1.Drained
-	33,  // 48: twg.v1.OpenSource.limits:type_name -> twg.v1.Limits
-	28,  // 49: twg.v1.SourceBatch.spans:type_name -> twg.v1.Span
-	29,  // 50: twg.v1.SourceBatch.cursors:type_name -> twg.v1.Cursor
-	43,  // 51: twg.v1.Assigned.streams:type_name -> twg.v1.Assignment
-	26,  // 52: twg.v1.Assignment.stream:type_name -> twg.v1.Stream
-	6,   // 53: twg.v1.Assignment.initial:type_name -> twg.v1.StartAt
-	45,  // 54: twg.v1.Resolve.queries:type_name -> twg.v1.Query
-	26,  // 55: twg.v1.Query.stream:type_name -> twg.v1.Stream
-	6,   // 56: twg.v1.Query.at:type_name -> twg.v1.StartAt
-	47,  // 57: twg.v1.Resolved.positions:type_name -> twg.v1.ResolvedPosition
-	32,  // 58: twg.v1.Resolved.error:type_name -> twg.v1.Error
-	26,  // 59: twg.v1.ResolvedPosition.stream:type_name -> twg.v1.Stream
-	49,  // 60: twg.v1.Start.runs:type_name -> twg.v1.StartRun
-	26,  // 61: twg.v1.StartRun.stream:type_name -> twg.v1.Stream
-	27,  // 62: twg.v1.StartRun.epoch:type_name -> twg.v1.Epoch
-	26,  // 63: twg.v1.StartRun.known_as:type_name -> twg.v1.Stream
-	32,  // 64: twg.v1.Started.error:type_name -> twg.v1.Error
-	52,  // 65: twg.v1.Commit.marks:type_name -> twg.v1.Mark
-	26,  // 66: twg.v1.Mark.stream:type_name -> twg.v1.Stream
-	54,  // 67: twg.v1.Committed.marks:type_name -> twg.v1.CommittedMark
-	26,  // 68: twg.v1.CommittedMark.stream:type_name -> twg.v1.Stream
-	32,  // 69: twg.v1.CommittedMark.error:type_name -> twg.v1.Error
-	32,  // 70: twg.v1.Dropped.error:type_name -> twg.v1.Error
-	32,  // 71: twg.v1.Drained.error:type_name -> twg.v1.Error
-	26,  // 72: twg.v1.Lost.withdrawn:type_name -> twg.v1.Stream
-	26,  // 73: twg.v1.Gap.stream:type_name -> twg.v1.Stream
-	7,   // 74: twg.v1.Gap.cause:type_name -> twg.v1.GapCause
-	65,  // 75: twg.v1.Lag.streams:type_name -> twg.v1.StreamEnd
-	63,  // 76: twg.v1.Lag.topics:type_name -> twg.v1.TopicStates
-	64,  // 77: twg.v1.TopicStates.topics:type_name -> twg.v1.TopicState
-	8,   // 78: twg.v1.TopicState.presence:type_name -> twg.v1.TopicPresence
-	26,  // 79: twg.v1.StreamEnd.stream:type_name -> twg.v1.Stream
-	71,  // 80: twg.v1.SinkCommand.open:type_name -> twg.v1.OpenSink
-	72,  // 81: twg.v1.SinkCommand.batch:type_name -> twg.v1.SinkBatch
-	81,  // 82: twg.v1.SinkCommand.flush:type_name -> twg.v1.Flush
-	67,  // 83: twg.v1.SinkCommand.stop:type_name -> twg.v1.Stop
-	34,  // 84: twg.v1.SinkCommand.ping:type_name -> twg.v1.Ping
-	35,  // 85: twg.v1.SinkCommand.pong:type_name -> twg.v1.Pong
-	39,  // 86: twg.v1.SinkEvent.opened:type_name -> twg.v1.Opened
-	40,  // 87: twg.v1.SinkEvent.credit:type_name -> twg.v1.Credit
-	83,  // 88: twg.v1.SinkEvent.receipt:type_name -> twg.v1.Receipt
-	32,  // 89: twg.v1.SinkEvent.error:type_name -> twg.v1.Error
-	68,  // 90: twg.v1.SinkEvent.stopped:type_name -> twg.v1.Stopped
-	34,  // 91: twg.v1.SinkEvent.ping:type_name -> twg.v1.Ping
-	35,  // 92: twg.v1.SinkEvent.pong:type_name -> twg.v1.Pong
-	82,  // 93: twg.v1.SinkEvent.flushed:type_name -> twg.v1.Flushed
-	33,  // 94: twg.v1.OpenSink.limits:type_name -> twg.v1.Limits
-	10,  // 95: twg.v1.OpenSink.granularity:type_name -> twg.v1.Granularity
-	9,   // 96: twg.v1.OpenSink.role:type_name -> twg.v1.Role
-	28,  // 97: twg.v1.SinkBatch.spans:type_name -> twg.v1.Span
-	29,  // 98: twg.v1.SinkBatch.cursors:type_name -> twg.v1.Cursor
-	80,  // 99: twg.v1.SinkBatch.rows:type_name -> twg.v1.RowRange
-	11,  // 100: twg.v1.SinkBatch.shape:type_name -> twg.v1.Shape
-	73,  // 101: twg.v1.SinkBatch.typed:type_name -> twg.v1.Typed
-	74,  // 102: twg.v1.Typed.tables:type_name -> twg.v1.TableRows
-	75,  // 103: twg.v1.Typed.refused:type_name -> twg.v1.Refusal
-	84,  // 104: twg.v1.Receipt.outcomes:type_name -> twg.v1.Outcome
-	12,  // 105: twg.v1.Outcome.kind:type_name -> twg.v1.OutcomeKind
-	85,  // 106: twg.v1.Outcome.rejected:type_name -> twg.v1.RejectedRow
-	5,   // 107: twg.v1.RejectedRow.kind:type_name -> twg.v1.ErrorKind
-	26,  // 108: twg.v1.ReplayRequest.stream:type_name -> twg.v1.Stream
-	33,  // 109: twg.v1.ReplayRequest.limits:type_name -> twg.v1.Limits
-	88,  // 110: twg.v1.ReplayWindowsRequest.windows:type_name -> twg.v1.ReplayWindow
-	26,  // 111: twg.v1.ReplayWindow.stream:type_name -> twg.v1.Stream
-	90,  // 112: twg.v1.ReplayEvent.batch:type_name -> twg.v1.ReplayBatch
-	91,  // 113: twg.v1.ReplayEvent.done:type_name -> twg.v1.ReplayDone
-	32,  // 114: twg.v1.ReplayEvent.error:type_name -> twg.v1.Error
-	28,  // 115: twg.v1.ReplayBatch.spans:type_name -> twg.v1.Span
-	28,  // 116: twg.v1.ReplayDone.read:type_name -> twg.v1.Span
-	26,  // 117: twg.v1.AcquireRequest.streams:type_name -> twg.v1.Stream
-	94,  // 118: twg.v1.AcquireResponse.streams:type_name -> twg.v1.AcquiredEpoch
-	26,  // 119: twg.v1.AcquiredEpoch.stream:type_name -> twg.v1.Stream
-	27,  // 120: twg.v1.AcquiredEpoch.epoch:type_name -> twg.v1.Epoch
-	26,  // 121: twg.v1.CoverageRequest.streams:type_name -> twg.v1.Stream
-	26,  // 122: twg.v1.HeldRequest.streams:type_name -> twg.v1.Stream
-	98,  // 123: twg.v1.CoverageResponse.streams:type_name -> twg.v1.StreamCoverage
-	26,  // 124: twg.v1.StreamCoverage.stream:type_name -> twg.v1.Stream
-	30,  // 125: twg.v1.StreamCoverage.held:type_name -> twg.v1.Interval
-	31,  // 126: twg.v1.StreamCoverage.void:type_name -> twg.v1.VoidInterval
-	30,  // 127: twg.v1.StreamCoverage.set_aside:type_name -> twg.v1.Interval
-	26,  // 128: twg.v1.CursorsRequest.streams:type_name -> twg.v1.Stream
-	29,  // 129: twg.v1.CursorsResponse.cursors:type_name -> twg.v1.Cursor
-	102, // 130: twg.v1.RecordRequest.records:type_name -> twg.v1.CoverageRecord
-	26,  // 131: twg.v1.CoverageRecord.stream:type_name -> twg.v1.Stream
-	27,  // 132: twg.v1.CoverageRecord.epoch:type_name -> twg.v1.Epoch
-	30,  // 133: twg.v1.CoverageRecord.held:type_name -> twg.v1.Interval
-	31,  // 134: twg.v1.CoverageRecord.void:type_name -> twg.v1.VoidInterval
-	30,  // 135: twg.v1.CoverageRecord.set_aside:type_name -> twg.v1.Interval
-	30,  // 136: twg.v1.CoverageRecord.lost:type_name -> twg.v1.Interval
-	26,  // 137: twg.v1.FloorsRequest.streams:type_name -> twg.v1.Stream
-	106, // 138: twg.v1.FloorsResponse.streams:type_name -> twg.v1.StreamFloors
-	26,  // 139: twg.v1.StreamFloors.stream:type_name -> twg.v1.Stream
-	26,  // 140: twg.v1.RecoveryWindow.stream:type_name -> twg.v1.Stream
-	13,  // 141: twg.v1.RecoveryWindow.state:type_name -> twg.v1.WindowState
-	26,  // 142: twg.v1.WindowsRequest.streams:type_name -> twg.v1.Stream
-	107, // 143: twg.v1.WindowsResponse.windows:type_name -> twg.v1.RecoveryWindow
-	107, // 144: twg.v1.PlanWindowsRequest.windows:type_name -> twg.v1.RecoveryWindow
-	107, // 145: twg.v1.PlanWindowsResponse.inserted:type_name -> twg.v1.RecoveryWindow
-	107, // 146: twg.v1.ClaimWindowResponse.window:type_name -> twg.v1.RecoveryWindow
-	30,  // 147: twg.v1.CompleteWindowRequest.done:type_name -> twg.v1.Interval
-	13,  // 148: twg.v1.CompleteWindowRequest.state:type_name -> twg.v1.WindowState
-	30,  // 149: twg.v1.CompleteWindowRequest.unrecoverable:type_name -> twg.v1.Interval
-	112, // 150: twg.v1.ClaimWindowsRequest.claims:type_name -> twg.v1.ClaimWindowRequest
-	107, // 151: twg.v1.ClaimWindowsResponse.windows:type_name -> twg.v1.RecoveryWindow
-	121, // 152: twg.v1.RenewWindowsRequest.leases:type_name -> twg.v1.WindowLease
-	116, // 153: twg.v1.CompleteWindowsRequest.completions:type_name -> twg.v1.CompleteWindowRequest
-	26,  // 154: twg.v1.StreamsRequest.after:type_name -> twg.v1.Stream
-	26,  // 155: twg.v1.StreamsResponse.streams:type_name -> twg.v1.Stream
-	127, // 156: twg.v1.PruneRequest.streams:type_name -> twg.v1.PruneStream
-	26,  // 157: twg.v1.PruneStream.stream:type_name -> twg.v1.Stream
-	129, // 158: twg.v1.PruneResponse.streams:type_name -> twg.v1.PrunedStream
-	26,  // 159: twg.v1.PrunedStream.stream:type_name -> twg.v1.Stream
-	14,  // 160: twg.v1.Plugin.Describe:input_type -> twg.v1.DescribeRequest
-	17,  // 161: twg.v1.Plugin.Configure:input_type -> twg.v1.ConfigureRequest
-	36,  // 162: twg.v1.Source.Run:input_type -> twg.v1.SourceCommand
-	69,  // 163: twg.v1.Sink.Run:input_type -> twg.v1.SinkCommand
-	86,  // 164: twg.v1.Sink.Replay:input_type -> twg.v1.ReplayRequest
-	87,  // 165: twg.v1.Sink.ReplayWindows:input_type -> twg.v1.ReplayWindowsRequest
-	96,  // 166: twg.v1.Sink.Held:input_type -> twg.v1.HeldRequest
-	78,  // 167: twg.v1.Sink.ListRefused:input_type -> twg.v1.ListRefusedRequest
-	76,  // 168: twg.v1.Sink.ReadTable:input_type -> twg.v1.ReadTableRequest
-	92,  // 169: twg.v1.OffsetStore.Acquire:input_type -> twg.v1.AcquireRequest
-	95,  // 170: twg.v1.OffsetStore.Coverage:input_type -> twg.v1.CoverageRequest
-	99,  // 171: twg.v1.OffsetStore.Cursors:input_type -> twg.v1.CursorsRequest
-	101, // 172: twg.v1.OffsetStore.Record:input_type -> twg.v1.RecordRequest
-	104, // 173: twg.v1.OffsetStore.Floors:input_type -> twg.v1.FloorsRequest
-	108, // 174: twg.v1.OffsetStore.Windows:input_type -> twg.v1.WindowsRequest
-	110, // 175: twg.v1.OffsetStore.PlanWindows:input_type -> twg.v1.PlanWindowsRequest
-	112, // 176: twg.v1.OffsetStore.ClaimWindow:input_type -> twg.v1.ClaimWindowRequest
-	114, // 177: twg.v1.OffsetStore.RenewWindow:input_type -> twg.v1.RenewWindowRequest
-	116, // 178: twg.v1.OffsetStore.CompleteWindow:input_type -> twg.v1.CompleteWindowRequest
-	124, // 179: twg.v1.OffsetStore.Streams:input_type -> twg.v1.StreamsRequest
-	126, // 180: twg.v1.OffsetStore.Prune:input_type -> twg.v1.PruneRequest
-	118, // 181: twg.v1.OffsetStore.ClaimWindows:input_type -> twg.v1.ClaimWindowsRequest
-	120, // 182: twg.v1.OffsetStore.RenewWindows:input_type -> twg.v1.RenewWindowsRequest
-	123, // 183: twg.v1.OffsetStore.CompleteWindows:input_type -> twg.v1.CompleteWindowsRequest
-	15,  // 184: twg.v1.Plugin.Describe:output_type -> twg.v1.DescribeResponse
-	21,  // 185: twg.v1.Plugin.Configure:output_type -> twg.v1.ConfigureResponse
-	37,  // 186: twg.v1.Source.Run:output_type -> twg.v1.SourceEvent
-	70,  // 187: twg.v1.Sink.Run:output_type -> twg.v1.SinkEvent
-	89,  // 188: twg.v1.Sink.Replay:output_type -> twg.v1.ReplayEvent
-	89,  // 189: twg.v1.Sink.ReplayWindows:output_type -> twg.v1.ReplayEvent
-	97,  // 190: twg.v1.Sink.Held:output_type -> twg.v1.CoverageResponse
-	79,  // 191: twg.v1.Sink.ListRefused:output_type -> twg.v1.RefusedRecord
-	77,  // 192: twg.v1.Sink.ReadTable:output_type -> twg.v1.TableValues
-	93,  // 193: twg.v1.OffsetStore.Acquire:output_type -> twg.v1.AcquireResponse
-	97,  // 194: twg.v1.OffsetStore.Coverage:output_type -> twg.v1.CoverageResponse
-	100, // 195: twg.v1.OffsetStore.Cursors:output_type -> twg.v1.CursorsResponse
-	103, // 196: twg.v1.OffsetStore.Record:output_type -> twg.v1.RecordResponse
-	105, // 197: twg.v1.OffsetStore.Floors:output_type -> twg.v1.FloorsResponse
-	109, // 198: twg.v1.OffsetStore.Windows:output_type -> twg.v1.WindowsResponse
-	111, // 199: twg.v1.OffsetStore.PlanWindows:output_type -> twg.v1.PlanWindowsResponse
-	113, // 200: twg.v1.OffsetStore.ClaimWindow:output_type -> twg.v1.ClaimWindowResponse
-	115, // 201: twg.v1.OffsetStore.RenewWindow:output_type -> twg.v1.RenewWindowResponse
-	117, // 202: twg.v1.OffsetStore.CompleteWindow:output_type -> twg.v1.CompleteWindowResponse
-	125, // 203: twg.v1.OffsetStore.Streams:output_type -> twg.v1.StreamsResponse
-	128, // 204: twg.v1.OffsetStore.Prune:output_type -> twg.v1.PruneResponse
-	119, // 205: twg.v1.OffsetStore.ClaimWindows:output_type -> twg.v1.ClaimWindowsResponse
-	122, // 206: twg.v1.OffsetStore.RenewWindows:output_type -> twg.v1.RenewWindowsResponse
-	117, // 207: twg.v1.OffsetStore.CompleteWindows:output_type -> twg.v1.CompleteWindowResponse
-	184, // [184:208] is the sub-list for method output_type
-	160, // [160:184] is the sub-list for method input_type
-	160, // [160:160] is the sub-list for extension type_name
-	160, // [160:160] is the sub-list for extension extendee
-	0,   // [0:160] is the sub-list for field type_name
+	60,  // 31: twg.v1.SourceCommand.recalled:type_name -> twg.v1.Recalled
+	39,  // 32: twg.v1.SourceEvent.opened:type_name -> twg.v1.Opened
+	41,  // 33: twg.v1.SourceEvent.batch:type_name -> twg.v1.SourceBatch
+	42,  // 34: twg.v1.SourceEvent.assigned:type_name -> twg.v1.Assigned
+	62,  // 35: twg.v1.SourceEvent.revoking:type_name -> twg.v1.Revoking
+	63,  // 36: twg.v1.SourceEvent.lost:type_name -> twg.v1.Lost
+	64,  // 37: twg.v1.SourceEvent.gap:type_name -> twg.v1.Gap
+	65,  // 38: twg.v1.SourceEvent.lag:type_name -> twg.v1.Lag
+	69,  // 39: twg.v1.SourceEvent.ended:type_name -> twg.v1.Ended
+	53,  // 40: twg.v1.SourceEvent.committed:type_name -> twg.v1.Committed
+	46,  // 41: twg.v1.SourceEvent.resolved:type_name -> twg.v1.Resolved
+	56,  // 42: twg.v1.SourceEvent.dropped:type_name -> twg.v1.Dropped
+	32,  // 43: twg.v1.SourceEvent.error:type_name -> twg.v1.Error
+	71,  // 44: twg.v1.SourceEvent.stopped:type_name -> twg.v1.Stopped
+	34,  // 45: twg.v1.SourceEvent.ping:type_name -> twg.v1.Ping
+	35,  // 46: twg.v1.SourceEvent.pong:type_name -> twg.v1.Pong
+	50,  // 47: twg.v1.SourceEvent.started:type_name -> twg.v1.Started
+	58,  // 48: twg.v1.SourceEvent.drained:type_name -> twg.v1.Drained
+	59,  // 49: twg.v1.SourceEvent.recall:type_name -> twg.v1.Recall
+	33,  // 50: twg.v1.OpenSource.limits:type_name -> twg.v1.Limits
+	28,  // 51: twg.v1.SourceBatch.spans:type_name -> twg.v1.Span
+	29,  // 52: twg.v1.SourceBatch.cursors:type_name -> twg.v1.Cursor
+	43,  // 53: twg.v1.Assigned.streams:type_name -> twg.v1.Assignment
+	26,  // 54: twg.v1.Assignment.stream:type_name -> twg.v1.Stream
+	6,   // 55: twg.v1.Assignment.initial:type_name -> twg.v1.StartAt
+	45,  // 56: twg.v1.Resolve.queries:type_name -> twg.v1.Query
+	26,  // 57: twg.v1.Query.stream:type_name -> twg.v1.Stream
+	6,   // 58: twg.v1.Query.at:type_name -> twg.v1.StartAt
+	47,  // 59: twg.v1.Resolved.positions:type_name -> twg.v1.ResolvedPosition
+	32,  // 60: twg.v1.Resolved.error:type_name -> twg.v1.Error
+	26,  // 61: twg.v1.ResolvedPosition.stream:type_name -> twg.v1.Stream
+	49,  // 62: twg.v1.Start.runs:type_name -> twg.v1.StartRun
+	26,  // 63: twg.v1.StartRun.stream:type_name -> twg.v1.Stream
+	27,  // 64: twg.v1.StartRun.epoch:type_name -> twg.v1.Epoch
+	26,  // 65: twg.v1.StartRun.known_as:type_name -> twg.v1.Stream
+	32,  // 66: twg.v1.Started.error:type_name -> twg.v1.Error
+	52,  // 67: twg.v1.Commit.marks:type_name -> twg.v1.Mark
+	26,  // 68: twg.v1.Mark.stream:type_name -> twg.v1.Stream
+	54,  // 69: twg.v1.Committed.marks:type_name -> twg.v1.CommittedMark
+	26,  // 70: twg.v1.CommittedMark.stream:type_name -> twg.v1.Stream
+	32,  // 71: twg.v1.CommittedMark.error:type_name -> twg.v1.Error
+	32,  // 72: twg.v1.Dropped.error:type_name -> twg.v1.Error
+	32,  // 73: twg.v1.Drained.error:type_name -> twg.v1.Error
+	61,  // 74: twg.v1.Recalled.streams:type_name -> twg.v1.RecalledStream
+	32,  // 75: twg.v1.Recalled.error:type_name -> twg.v1.Error
+	26,  // 76: twg.v1.RecalledStream.stream:type_name -> twg.v1.Stream
+	26,  // 77: twg.v1.Lost.withdrawn:type_name -> twg.v1.Stream
+	26,  // 78: twg.v1.Gap.stream:type_name -> twg.v1.Stream
+	7,   // 79: twg.v1.Gap.cause:type_name -> twg.v1.GapCause
+	68,  // 80: twg.v1.Lag.streams:type_name -> twg.v1.StreamEnd
+	66,  // 81: twg.v1.Lag.topics:type_name -> twg.v1.TopicStates
+	67,  // 82: twg.v1.TopicStates.topics:type_name -> twg.v1.TopicState
+	8,   // 83: twg.v1.TopicState.presence:type_name -> twg.v1.TopicPresence
+	26,  // 84: twg.v1.StreamEnd.stream:type_name -> twg.v1.Stream
+	74,  // 85: twg.v1.SinkCommand.open:type_name -> twg.v1.OpenSink
+	75,  // 86: twg.v1.SinkCommand.batch:type_name -> twg.v1.SinkBatch
+	84,  // 87: twg.v1.SinkCommand.flush:type_name -> twg.v1.Flush
+	70,  // 88: twg.v1.SinkCommand.stop:type_name -> twg.v1.Stop
+	34,  // 89: twg.v1.SinkCommand.ping:type_name -> twg.v1.Ping
+	35,  // 90: twg.v1.SinkCommand.pong:type_name -> twg.v1.Pong
+	39,  // 91: twg.v1.SinkEvent.opened:type_name -> twg.v1.Opened
+	40,  // 92: twg.v1.SinkEvent.credit:type_name -> twg.v1.Credit
+	86,  // 93: twg.v1.SinkEvent.receipt:type_name -> twg.v1.Receipt
+	32,  // 94: twg.v1.SinkEvent.error:type_name -> twg.v1.Error
+	71,  // 95: twg.v1.SinkEvent.stopped:type_name -> twg.v1.Stopped
+	34,  // 96: twg.v1.SinkEvent.ping:type_name -> twg.v1.Ping
+	35,  // 97: twg.v1.SinkEvent.pong:type_name -> twg.v1.Pong
+	85,  // 98: twg.v1.SinkEvent.flushed:type_name -> twg.v1.Flushed
+	33,  // 99: twg.v1.OpenSink.limits:type_name -> twg.v1.Limits
+	10,  // 100: twg.v1.OpenSink.granularity:type_name -> twg.v1.Granularity
+	9,   // 101: twg.v1.OpenSink.role:type_name -> twg.v1.Role
+	28,  // 102: twg.v1.SinkBatch.spans:type_name -> twg.v1.Span
+	29,  // 103: twg.v1.SinkBatch.cursors:type_name -> twg.v1.Cursor
+	83,  // 104: twg.v1.SinkBatch.rows:type_name -> twg.v1.RowRange
+	11,  // 105: twg.v1.SinkBatch.shape:type_name -> twg.v1.Shape
+	76,  // 106: twg.v1.SinkBatch.typed:type_name -> twg.v1.Typed
+	77,  // 107: twg.v1.Typed.tables:type_name -> twg.v1.TableRows
+	78,  // 108: twg.v1.Typed.refused:type_name -> twg.v1.Refusal
+	87,  // 109: twg.v1.Receipt.outcomes:type_name -> twg.v1.Outcome
+	12,  // 110: twg.v1.Outcome.kind:type_name -> twg.v1.OutcomeKind
+	88,  // 111: twg.v1.Outcome.rejected:type_name -> twg.v1.RejectedRow
+	5,   // 112: twg.v1.RejectedRow.kind:type_name -> twg.v1.ErrorKind
+	26,  // 113: twg.v1.ReplayRequest.stream:type_name -> twg.v1.Stream
+	33,  // 114: twg.v1.ReplayRequest.limits:type_name -> twg.v1.Limits
+	91,  // 115: twg.v1.ReplayWindowsRequest.windows:type_name -> twg.v1.ReplayWindow
+	26,  // 116: twg.v1.ReplayWindow.stream:type_name -> twg.v1.Stream
+	93,  // 117: twg.v1.ReplayEvent.batch:type_name -> twg.v1.ReplayBatch
+	94,  // 118: twg.v1.ReplayEvent.done:type_name -> twg.v1.ReplayDone
+	32,  // 119: twg.v1.ReplayEvent.error:type_name -> twg.v1.Error
+	28,  // 120: twg.v1.ReplayBatch.spans:type_name -> twg.v1.Span
+	28,  // 121: twg.v1.ReplayDone.read:type_name -> twg.v1.Span
+	26,  // 122: twg.v1.AcquireRequest.streams:type_name -> twg.v1.Stream
+	97,  // 123: twg.v1.AcquireResponse.streams:type_name -> twg.v1.AcquiredEpoch
+	26,  // 124: twg.v1.AcquiredEpoch.stream:type_name -> twg.v1.Stream
+	27,  // 125: twg.v1.AcquiredEpoch.epoch:type_name -> twg.v1.Epoch
+	26,  // 126: twg.v1.CoverageRequest.streams:type_name -> twg.v1.Stream
+	26,  // 127: twg.v1.HeldRequest.streams:type_name -> twg.v1.Stream
+	101, // 128: twg.v1.CoverageResponse.streams:type_name -> twg.v1.StreamCoverage
+	26,  // 129: twg.v1.StreamCoverage.stream:type_name -> twg.v1.Stream
+	30,  // 130: twg.v1.StreamCoverage.held:type_name -> twg.v1.Interval
+	31,  // 131: twg.v1.StreamCoverage.void:type_name -> twg.v1.VoidInterval
+	30,  // 132: twg.v1.StreamCoverage.set_aside:type_name -> twg.v1.Interval
+	26,  // 133: twg.v1.CursorsRequest.streams:type_name -> twg.v1.Stream
+	29,  // 134: twg.v1.CursorsResponse.cursors:type_name -> twg.v1.Cursor
+	105, // 135: twg.v1.RecordRequest.records:type_name -> twg.v1.CoverageRecord
+	26,  // 136: twg.v1.CoverageRecord.stream:type_name -> twg.v1.Stream
+	27,  // 137: twg.v1.CoverageRecord.epoch:type_name -> twg.v1.Epoch
+	30,  // 138: twg.v1.CoverageRecord.held:type_name -> twg.v1.Interval
+	31,  // 139: twg.v1.CoverageRecord.void:type_name -> twg.v1.VoidInterval
+	30,  // 140: twg.v1.CoverageRecord.set_aside:type_name -> twg.v1.Interval
+	30,  // 141: twg.v1.CoverageRecord.lost:type_name -> twg.v1.Interval
+	26,  // 142: twg.v1.FloorsRequest.streams:type_name -> twg.v1.Stream
+	109, // 143: twg.v1.FloorsResponse.streams:type_name -> twg.v1.StreamFloors
+	26,  // 144: twg.v1.StreamFloors.stream:type_name -> twg.v1.Stream
+	26,  // 145: twg.v1.RecoveryWindow.stream:type_name -> twg.v1.Stream
+	13,  // 146: twg.v1.RecoveryWindow.state:type_name -> twg.v1.WindowState
+	26,  // 147: twg.v1.WindowsRequest.streams:type_name -> twg.v1.Stream
+	110, // 148: twg.v1.WindowsResponse.windows:type_name -> twg.v1.RecoveryWindow
+	110, // 149: twg.v1.PlanWindowsRequest.windows:type_name -> twg.v1.RecoveryWindow
+	110, // 150: twg.v1.PlanWindowsResponse.inserted:type_name -> twg.v1.RecoveryWindow
+	110, // 151: twg.v1.ClaimWindowResponse.window:type_name -> twg.v1.RecoveryWindow
+	30,  // 152: twg.v1.CompleteWindowRequest.done:type_name -> twg.v1.Interval
+	13,  // 153: twg.v1.CompleteWindowRequest.state:type_name -> twg.v1.WindowState
+	30,  // 154: twg.v1.CompleteWindowRequest.unrecoverable:type_name -> twg.v1.Interval
+	115, // 155: twg.v1.ClaimWindowsRequest.claims:type_name -> twg.v1.ClaimWindowRequest
+	110, // 156: twg.v1.ClaimWindowsResponse.windows:type_name -> twg.v1.RecoveryWindow
+	124, // 157: twg.v1.RenewWindowsRequest.leases:type_name -> twg.v1.WindowLease
+	119, // 158: twg.v1.CompleteWindowsRequest.completions:type_name -> twg.v1.CompleteWindowRequest
+	26,  // 159: twg.v1.StreamsRequest.after:type_name -> twg.v1.Stream
+	26,  // 160: twg.v1.StreamsResponse.streams:type_name -> twg.v1.Stream
+	130, // 161: twg.v1.PruneRequest.streams:type_name -> twg.v1.PruneStream
+	26,  // 162: twg.v1.PruneStream.stream:type_name -> twg.v1.Stream
+	132, // 163: twg.v1.PruneResponse.streams:type_name -> twg.v1.PrunedStream
+	26,  // 164: twg.v1.PrunedStream.stream:type_name -> twg.v1.Stream
+	14,  // 165: twg.v1.Plugin.Describe:input_type -> twg.v1.DescribeRequest
+	17,  // 166: twg.v1.Plugin.Configure:input_type -> twg.v1.ConfigureRequest
+	36,  // 167: twg.v1.Source.Run:input_type -> twg.v1.SourceCommand
+	72,  // 168: twg.v1.Sink.Run:input_type -> twg.v1.SinkCommand
+	89,  // 169: twg.v1.Sink.Replay:input_type -> twg.v1.ReplayRequest
+	90,  // 170: twg.v1.Sink.ReplayWindows:input_type -> twg.v1.ReplayWindowsRequest
+	99,  // 171: twg.v1.Sink.Held:input_type -> twg.v1.HeldRequest
+	81,  // 172: twg.v1.Sink.ListRefused:input_type -> twg.v1.ListRefusedRequest
+	79,  // 173: twg.v1.Sink.ReadTable:input_type -> twg.v1.ReadTableRequest
+	95,  // 174: twg.v1.OffsetStore.Acquire:input_type -> twg.v1.AcquireRequest
+	98,  // 175: twg.v1.OffsetStore.Coverage:input_type -> twg.v1.CoverageRequest
+	102, // 176: twg.v1.OffsetStore.Cursors:input_type -> twg.v1.CursorsRequest
+	104, // 177: twg.v1.OffsetStore.Record:input_type -> twg.v1.RecordRequest
+	107, // 178: twg.v1.OffsetStore.Floors:input_type -> twg.v1.FloorsRequest
+	111, // 179: twg.v1.OffsetStore.Windows:input_type -> twg.v1.WindowsRequest
+	113, // 180: twg.v1.OffsetStore.PlanWindows:input_type -> twg.v1.PlanWindowsRequest
+	115, // 181: twg.v1.OffsetStore.ClaimWindow:input_type -> twg.v1.ClaimWindowRequest
+	117, // 182: twg.v1.OffsetStore.RenewWindow:input_type -> twg.v1.RenewWindowRequest
+	119, // 183: twg.v1.OffsetStore.CompleteWindow:input_type -> twg.v1.CompleteWindowRequest
+	127, // 184: twg.v1.OffsetStore.Streams:input_type -> twg.v1.StreamsRequest
+	129, // 185: twg.v1.OffsetStore.Prune:input_type -> twg.v1.PruneRequest
+	121, // 186: twg.v1.OffsetStore.ClaimWindows:input_type -> twg.v1.ClaimWindowsRequest
+	123, // 187: twg.v1.OffsetStore.RenewWindows:input_type -> twg.v1.RenewWindowsRequest
+	126, // 188: twg.v1.OffsetStore.CompleteWindows:input_type -> twg.v1.CompleteWindowsRequest
+	15,  // 189: twg.v1.Plugin.Describe:output_type -> twg.v1.DescribeResponse
+	21,  // 190: twg.v1.Plugin.Configure:output_type -> twg.v1.ConfigureResponse
+	37,  // 191: twg.v1.Source.Run:output_type -> twg.v1.SourceEvent
+	73,  // 192: twg.v1.Sink.Run:output_type -> twg.v1.SinkEvent
+	92,  // 193: twg.v1.Sink.Replay:output_type -> twg.v1.ReplayEvent
+	92,  // 194: twg.v1.Sink.ReplayWindows:output_type -> twg.v1.ReplayEvent
+	100, // 195: twg.v1.Sink.Held:output_type -> twg.v1.CoverageResponse
+	82,  // 196: twg.v1.Sink.ListRefused:output_type -> twg.v1.RefusedRecord
+	80,  // 197: twg.v1.Sink.ReadTable:output_type -> twg.v1.TableValues
+	96,  // 198: twg.v1.OffsetStore.Acquire:output_type -> twg.v1.AcquireResponse
+	100, // 199: twg.v1.OffsetStore.Coverage:output_type -> twg.v1.CoverageResponse
+	103, // 200: twg.v1.OffsetStore.Cursors:output_type -> twg.v1.CursorsResponse
+	106, // 201: twg.v1.OffsetStore.Record:output_type -> twg.v1.RecordResponse
+	108, // 202: twg.v1.OffsetStore.Floors:output_type -> twg.v1.FloorsResponse
+	112, // 203: twg.v1.OffsetStore.Windows:output_type -> twg.v1.WindowsResponse
+	114, // 204: twg.v1.OffsetStore.PlanWindows:output_type -> twg.v1.PlanWindowsResponse
+	116, // 205: twg.v1.OffsetStore.ClaimWindow:output_type -> twg.v1.ClaimWindowResponse
+	118, // 206: twg.v1.OffsetStore.RenewWindow:output_type -> twg.v1.RenewWindowResponse
+	120, // 207: twg.v1.OffsetStore.CompleteWindow:output_type -> twg.v1.CompleteWindowResponse
+	128, // 208: twg.v1.OffsetStore.Streams:output_type -> twg.v1.StreamsResponse
+	131, // 209: twg.v1.OffsetStore.Prune:output_type -> twg.v1.PruneResponse
+	122, // 210: twg.v1.OffsetStore.ClaimWindows:output_type -> twg.v1.ClaimWindowsResponse
+	125, // 211: twg.v1.OffsetStore.RenewWindows:output_type -> twg.v1.RenewWindowsResponse
+	120, // 212: twg.v1.OffsetStore.CompleteWindows:output_type -> twg.v1.CompleteWindowResponse
+	189, // [189:213] is the sub-list for method output_type
+	165, // [165:189] is the sub-list for method input_type
+	165, // [165:165] is the sub-list for extension type_name
+	165, // [165:165] is the sub-list for extension extendee
+	0,   // [0:165] is the sub-list for field type_name
 }
 
 func init() { file_twg_v1_twg_proto_init() }
@@ -9868,6 +10119,7 @@ func file_twg_v1_twg_proto_init() {
 		(*SourceCommand_Ping)(nil),
 		(*SourceCommand_Pong)(nil),
 		(*SourceCommand_Drain)(nil),
+		(*SourceCommand_Recalled)(nil),
 	}
 	file_twg_v1_twg_proto_msgTypes[23].OneofWrappers = []any{
 		(*SourceEvent_Opened)(nil),
@@ -9887,8 +10139,9 @@ func file_twg_v1_twg_proto_init() {
 		(*SourceEvent_Pong)(nil),
 		(*SourceEvent_Started)(nil),
 		(*SourceEvent_Drained)(nil),
+		(*SourceEvent_Recall)(nil),
 	}
-	file_twg_v1_twg_proto_msgTypes[55].OneofWrappers = []any{
+	file_twg_v1_twg_proto_msgTypes[58].OneofWrappers = []any{
 		(*SinkCommand_Open)(nil),
 		(*SinkCommand_Batch)(nil),
 		(*SinkCommand_Flush)(nil),
@@ -9896,7 +10149,7 @@ func file_twg_v1_twg_proto_init() {
 		(*SinkCommand_Ping)(nil),
 		(*SinkCommand_Pong)(nil),
 	}
-	file_twg_v1_twg_proto_msgTypes[56].OneofWrappers = []any{
+	file_twg_v1_twg_proto_msgTypes[59].OneofWrappers = []any{
 		(*SinkEvent_Opened)(nil),
 		(*SinkEvent_Credit)(nil),
 		(*SinkEvent_Receipt)(nil),
@@ -9906,7 +10159,7 @@ func file_twg_v1_twg_proto_init() {
 		(*SinkEvent_Pong)(nil),
 		(*SinkEvent_Flushed)(nil),
 	}
-	file_twg_v1_twg_proto_msgTypes[75].OneofWrappers = []any{
+	file_twg_v1_twg_proto_msgTypes[78].OneofWrappers = []any{
 		(*ReplayEvent_Batch)(nil),
 		(*ReplayEvent_Done)(nil),
 		(*ReplayEvent_Error)(nil),
@@ -9917,7 +10170,7 @@ func file_twg_v1_twg_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_twg_v1_twg_proto_rawDesc), len(file_twg_v1_twg_proto_rawDesc)),
 			NumEnums:      14,
-			NumMessages:   116,
+			NumMessages:   119,
 			NumExtensions: 0,
 			NumServices:   4,
 		},

@@ -7,47 +7,44 @@ import (
 	"github.com/twg-io/twg/internal/twgpb"
 )
 
-// calls matches the source's answers with the host's requests.
-type calls struct {
+// calls matches answers with requests.
+type calls[Answer any] struct {
 	mu      sync.Mutex
 	last    uint64
-	waiting map[uint64]chan *twgpb.SourceEvent
+	waiting map[uint64]chan *Answer
 }
 
-func newCalls() *calls { return &calls{waiting: map[uint64]chan *twgpb.SourceEvent{}} }
+func newCalls[Answer any]() *calls[Answer] {
+	return &calls[Answer]{waiting: map[uint64]chan *Answer{}}
+}
 
-func (c *calls) begin() (uint64, chan *twgpb.SourceEvent) {
+func (c *calls[Answer]) begin() (uint64, chan *Answer) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.last++
-	ch := make(chan *twgpb.SourceEvent, 1)
+	ch := make(chan *Answer, 1)
 	c.waiting[c.last] = ch
 	return c.last, ch
 }
 
-func (c *calls) end(request uint64) {
+func (c *calls[Answer]) end(request uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.waiting, request)
 }
 
-// answer hands m to the request that it answers; false: it is no answer. One
-// that comes late, after its caller gave up, is dropped.
-func (c *calls) answer(m *twgpb.SourceEvent) (bool, error) {
-	request, ok := requestOf(m)
-	if !ok {
-		return false, nil
-	}
+// answer hands m to its request. One that comes late, after its caller gave up, is dropped.
+func (c *calls[Answer]) answer(request uint64, m *Answer) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if request == 0 || request > c.last {
-		return true, violation("an answer to request %d, which was never made", request)
+		return violation("an answer to request %d, which was never made", request)
 	}
 	if ch := c.waiting[request]; ch != nil {
 		delete(c.waiting, request)
 		ch <- m
 	}
-	return true, nil
+	return nil
 }
 
 func requestOf(m *twgpb.SourceEvent) (uint64, bool) {

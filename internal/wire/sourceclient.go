@@ -13,7 +13,7 @@ type sourceClient struct{ plugin }
 // Open opens the source on the plugin's process; ctx bounds Open only. Events
 // may be told things before Open has returned.
 func (c sourceClient) Open(ctx context.Context, ev sdk.Events) (sdk.Reader, error) {
-	s := &sourceSession{session: newSession(ctx), ev: ev, credit: newCredit(false), calls: newCalls(), revoke: newRevocations(),
+	s := &sourceSession{session: newSession(ctx), ev: ev, credit: newCredit(false), calls: newCalls[twgpb.SourceEvent](), revoke: newRevocations(),
 		data: newInbox(dataCap), control: newInbox(controlCap)}
 	stream, err := twgpb.NewSourceClient(c.c.conn).Run(s.ctx)
 	if err != nil {
@@ -25,7 +25,7 @@ func (c sourceClient) Open(ctx context.Context, ev sdk.Events) (sdk.Reader, erro
 	s.run(func() error { return s.data.run(s.ctx) })
 	s.run(func() error { return s.control.run(s.ctx) })
 	s.start(s.receive, ev.Fail)
-	s.out.send(&twgpb.SourceCommand{Msg: &twgpb.SourceCommand_Open{Open: &twgpb.OpenSource{Limits: toLimits(ev.Limits()), Bypass: bypass}}})
+	s.out.send(&twgpb.SourceCommand{Msg: &twgpb.SourceCommand_Open{Open: &twgpb.OpenSource{Limits: toLimits(ev.Limits()), Bypass: bypass, Recalls: true}}})
 	if err := s.awaitOpened(ctx); err != nil {
 		return nil, err
 	}
@@ -42,7 +42,7 @@ type sourceSession struct {
 	stream twgpb.Source_RunClient
 	in     *bypass
 	credit *credit // what the source may still send
-	calls  *calls
+	calls  *calls[twgpb.SourceEvent]
 
 	data, control *inbox
 	revoke        *revocations
@@ -103,8 +103,8 @@ func (s *sourceSession) handle(m *twgpb.SourceEvent) (done bool, err error) {
 	case nil:
 		return false, violation("an event of a kind that was not agreed on")
 	}
-	if answered, err := s.calls.answer(m); answered || err != nil {
-		return false, err
+	if request, ok := requestOf(m); ok {
+		return false, s.calls.answer(request, m)
 	}
 	return false, s.deliver(m)
 }

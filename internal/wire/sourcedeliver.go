@@ -34,6 +34,8 @@ func (s *sourceSession) deliver(m *twgpb.SourceEvent) error {
 		return s.lost(e.Lost)
 	case *twgpb.SourceEvent_Lag:
 		return s.lag(e.Lag)
+	case *twgpb.SourceEvent_Recall:
+		return s.recall(e.Recall)
 	}
 	return violation("an event of a kind that was not agreed on")
 }

@@ -35,6 +35,9 @@ type sourceRun struct {
 	credit *credit
 	revoke *revocations
 
+	hostRecalls bool
+	recalls     *calls[twgpb.Recalled]
+
 	commits  lane // in order among themselves
 	control  lane // Start and Drop, in order among themselves
 	resolves lane
@@ -48,6 +51,7 @@ type sourceRun struct {
 func newSourceRun(s sourceServer, stream twgpb.Source_RunServer, open *twgpb.OpenSource, out *bypass) *sourceRun {
 	r := &sourceRun{life: newLife(stream.Context()), server: s, stream: stream, limits: fromLimits(open.Limits),
 		credit: newCredit(false), revoke: newRevocations(), commits: newLane(), control: newLane(), resolves: newLane(), drains: newLane(),
+		hostRecalls: open.Recalls, recalls: newCalls[twgpb.Recalled](),
 		opened: make(chan struct{}), stopped: make(chan time.Duration, 2)}
 	r.out.msg, r.out.bypass = stream.SendMsg, out
 	r.pulse = newPulse(s.s.opt.PingInterval, func() uint64 { return 0 }, func(ping *twgpb.Ping, pong *twgpb.Pong) error {
@@ -151,6 +155,8 @@ func (r *sourceRun) handle(m *twgpb.SourceCommand) error {
 	case *twgpb.SourceCommand_Pong:
 		r.pulse.pong(c.Pong)
 		return nil
+	case *twgpb.SourceCommand_Recalled:
+		return r.recalls.answer(c.Recalled.GetRequest(), c.Recalled)
 	case *twgpb.SourceCommand_Open:
 		return violation("a second Open on one stream")
 	}

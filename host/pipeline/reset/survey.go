@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/twg-io/twg/host/offsetstore"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -29,12 +30,12 @@ const (
 )
 
 // Survey opens the source to learn about the wanted streams. It reads no record
-// and commits nothing.
-func Survey(ctx context.Context, source sdk.Source, limits sdk.Limits, wanted func(sdk.Stream) bool) ([]Offer, error) {
+// and commits nothing. Unless store is nil, the source can recall its streams.
+func Survey(ctx context.Context, source sdk.Source, store sdk.OffsetStore, limits sdk.Limits, wanted func(sdk.Stream) bool) ([]Offer, error) {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 	limits.MaxRecordBytes = max(limits.MaxRecordBytes, maxRecordBytes)
-	l := &listener{limits: limits, wanted: wanted, fail: fail, news: make(chan struct{}, 1), streams: map[sdk.Stream]sdk.Assignment{}}
+	l := &listener{store: store, limits: limits, wanted: wanted, fail: fail, news: make(chan struct{}, 1), streams: map[sdk.Stream]sdk.Assignment{}}
 	reader, err := source.Open(ctx, l)
 	if err != nil {
 		return nil, err
@@ -85,6 +86,7 @@ func resolve(ctx context.Context, r sdk.Reader, offers []Offer, at sdk.StartAt) 
 
 // listener is the sdk.Events of a source that is never started.
 type listener struct {
+	store  sdk.OffsetStore
 	limits sdk.Limits
 	wanted func(sdk.Stream) bool
 	fail   func(error)
@@ -132,6 +134,10 @@ func (l *listener) Assigned(_ context.Context, as []sdk.Assignment) error {
 		l.news <- struct{}{}
 	}
 	return nil
+}
+
+func (l *listener) Recall(ctx context.Context, suffixes []string) ([]sdk.Recalled, error) {
+	return offsetstore.Recall(ctx, l.store, suffixes)
 }
 
 func (*listener) WaitCredit(ctx context.Context) (int64, error) {

@@ -77,6 +77,10 @@ func (e events) Assigned(ctx context.Context, as []sdk.Assignment) error {
 	return e.Events.Assigned(ctx, as)
 }
 
+func (e events) Recall(ctx context.Context, suffixes []string) ([]sdk.Recalled, error) {
+	return sdk.Recall(ctx, e.Events, suffixes)
+}
+
 func (e events) Withdrawn(streams []sdk.Stream) { sdk.Withdraw(e.Events, streams) }
 
 // Topics are dropped: the run must not wait for other streams.
