@@ -92,6 +92,9 @@ func (r *Reader) Compressed() bool { return r.expand != nil }
 // Stray reports whether bytes behind the compressed content were ignored.
 func (r *Reader) Stray() bool { return r.stray }
 
+// Broken reports whether reading has met damage, or a content that breaks off.
+func (r *Reader) Broken() bool { return r.failed != nil && r.failed != io.EOF }
+
 // Position is where the next Read begins.
 func (r *Reader) Position() int64 { return r.at }
 

@@ -20,6 +20,8 @@ type succession struct {
 func (s *scanner) bridge() {
 	dirs := newSurvey()
 	for _, n := range s.successions {
+		n.next.heads = slices.Concat(n.old.heads, n.next.heads)
+		n.next.heads.trim()
 		if !n.old.resumed || n.old.trail != nil {
 			continue // its lineage or its trail has them
 		}
@@ -43,7 +45,7 @@ func (s *scanner) between(n succession, newestFirst []rotation) (files []*file, 
 		if !s.cameBetween(n, c, old) || s.isArchiveOfNext(n, c) || s.layout.isBare(c) {
 			continue
 		}
-		switch f := s.rotationAs(n.old.name, c); {
+		switch f := s.fileBetween(n, c); {
 		case s.knows(n, f):
 		case old != nil && f.stream.Incarnation != "":
 			s.pins.keepIfSpare(f)
@@ -53,6 +55,16 @@ func (s *scanner) between(n succession, newestFirst []rotation) (files []*file, 
 		}
 	}
 	return files, unread
+}
+
+// fileBetween has no incarnation if c cannot be read, or is an archive of a file that may have been.
+func (s *scanner) fileBetween(n succession, c rotation) *file {
+	if content.Compressed(c.path) {
+		if f := s.archiveAs(n.old.name, c); f != nil && !n.next.heads.has(f.stream) {
+			return f
+		}
+	}
+	return s.rotationAs(n.old.name, c)
 }
 
 // cameBetween goes by the time where the name says nothing, or counts up. It includes the
@@ -120,7 +132,8 @@ func (s *scanner) takeUpBetween(n succession, files []*file) (unread []string) {
 			unread = append(unread, f.path)
 			continue
 		}
-		f.last = f.pin == nil // else it is followed until it is quiet
+		n.next.heads.note(f.stream)
+		f.last = f.pin == nil || f.archived != nil // else it is followed until it is quiet
 		s.log.Info("a log was rotated more than once between two polls; the file in between is read", "file", f.as, "now", f.path)
 		s.table.addElder(f)
 	}

@@ -44,7 +44,8 @@ func TestWhatLiesBesideAReplacedLog(t *testing.T) {
 		"one that counts up":       {"a.log.5", "a.log.6", "middle\n", "middle", false},
 		"the first is compressed":  {"a.log.2.gz", "a.log.1", "middle\n", "middle", false},
 		"the first is gone":        {"elsewhere", "a.log.1", "middle\n", "", true},
-		"the other is compressed":  {"a.log.2.gz", "a.log.1.gz", gz(t, "middle\n"), "", true},
+		"the other is compressed":  {"a.log.2.gz", "a.log.1.gz", gz(t, "middle\n"), "middle", false},
+		"compressed, counting up":  {"a.log.1.gz", "a.log.2.gz", gz(t, "middle\n"), "middle", false},
 		"gone, and compressed":     {"elsewhere", "a.log.1.gz", gz(t, "middle\n"), "", true},
 		"the first's copy":         {"a.log.1", "a.log.old", "one\n", "", true},
 		"the new log's copy":       {"a.log.1", "a.log.old", "new\n", "", true},
@@ -121,7 +122,7 @@ func TestArchivesOfWhatNoLookHasSeenAreNamed(t *testing.T) {
 		rotations              []string // oldest first
 		named                  string
 	}{
-		"counting up":     {"", "", "line\n", []string{"a.log.1.gz", "a.log.2.gz"}, "a.log.2.gz"},
+		"counting up":     {"", "banner\n", "line\n", []string{"a.log.1.gz", "a.log.2.gz"}, "a.log.2.gz"},
 		"with a banner":   {"", "banner\n", "line\n", []string{"a.log.2.gz", "a.log.1.gz"}, "a.log.1.gz"},
 		"but no header's": {`,"format":"csv"`, "id\n", "", []string{"a.log.2.gz", "a.log.1.gz"}, ""},
 	} {

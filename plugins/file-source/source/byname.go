@@ -47,15 +47,16 @@ func (s *scanner) formerContent(log string, c rotation) *file {
 }
 
 // isDueForReview has a log's rotations resumed again once they should be quiet. They are
-// not kept open, and a mount's cache may have hidden them or their last lines.
+// not kept open, and a mount's cache may have hidden them or their last lines. With any
+// identity, so it is if the sink could not be asked.
 func (s *scanner) isDueForReview(p *place) bool {
-	return s.set.byName() && s.quiet(p.reviewed) && p.reviewed.Sub(p.renewed) < s.set.QuietAfter
+	return (p.unasked || s.set.byName() && p.reviewed.Sub(p.renewed) < s.set.QuietAfter) && s.quiet(p.reviewed)
 }
 
 // noteReview asks for another one if the rotations have grown.
 func (p *place) noteReview(l *lineage) {
 	before := p.rotatedBytes
-	p.resumed, p.reviewed, p.rotatedBytes = true, time.Now(), 0
+	p.resumed, p.unasked, p.reviewed, p.rotatedBytes = true, false, time.Now(), 0
 	for _, a := range l.past {
 		p.rotatedBytes += a.size
 	}

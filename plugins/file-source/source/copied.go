@@ -75,17 +75,21 @@ func restOf(id sdk.Stream, log string, c rotation, incarnation string) *file {
 
 // passCopy ends a stream whose copy lacks what was delivered. It is usual that twg has
 // read a busy log further than its copy goes. Anything else is a copy of other lines.
-func (p *pass) passCopy(ctx context.Context, tn *turn) error {
+func (p *pass) passCopy(ctx context.Context, tn *turn, short bool) error {
 	p.discard(tn)
-	if tn.rotatedOf == nil || !tn.rotatedOf.review && !p.table.isMerelyShort(tn) {
+	if tn.rotatedOf == nil || !tn.rotatedOf.review && !p.table.isMerelyShort(tn, short) {
 		p.warnOfUnread(tn.file.as, []string{tn.path})
 	}
 	return p.end(ctx, tn)
 }
 
-func (t *table) isMerelyShort(tn *turn) bool {
+// isMerelyShort needs to be told whether an archive is short, which shows only in reading.
+func (t *table) isMerelyShort(tn *turn, short bool) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	a := tn.rotatedOf.ancestorOf(tn.file)
+	if tn.archived {
+		return short && a.copied
+	}
 	return a.size < tn.from && !tn.rotatedOf.mayBeCopy(*a)
 }

@@ -74,6 +74,9 @@ func (s *scanner) followDeparted() {
 // is durable: the host may ask again. placed: it is read under a new name too.
 func (s *scanner) follow(p *place, placed bool) bool {
 	changed := p.restat()
+	if next := s.places[p.name]; placed && next != nil {
+		next.rotated = false
+	}
 	if p.file == nil {
 		return !placed && s.adopt(p)
 	}

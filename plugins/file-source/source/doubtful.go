@@ -40,7 +40,7 @@ func (l *lineage) doubtful() (unread []rotation) {
 		return nil // they were named when the live file was new
 	}
 	for _, a := range slices.Backward(l.past) {
-		if !a.begun() && (!known || l.followsBegun(a)) && (a.passed || !l.missed(a)) {
+		if !a.begun() && (!known || l.follows(a, ancestor.begun)) && (a.passed || !l.missed(a)) {
 			unread = append(unread, a.rotation)
 		}
 	}
@@ -89,7 +89,7 @@ func fits(path string, w content.Witness) bool {
 func (r *reader) warnOfUnread(name string, paths []string) {
 	if len(paths) > 0 {
 		r.log.Warn("rotated files are not read, and twg cannot tell whether the sink has their lines; "+
-			"if it lacks them, copy the files to new names that the pattern matches",
+			"if it lacks them, copy the files to new names that the pattern matches, and remove compressed originals, which a restart may read too",
 			"file", name, "count", len(paths), "rotated", strings.Join(paths[:min(len(paths), recentRotations)], ", "))
 	}
 }

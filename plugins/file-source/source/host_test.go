@@ -50,6 +50,8 @@ type host struct {
 	readDir readDir
 	// wantCredit counts the readers that have a frame to send.
 	wantCredit atomic.Int32
+	// recallErr is the answer to Recall, if it is set.
+	recallErr error
 	// tune changes the source before it is opened.
 	tune func(*Source)
 	// names are those of the streams that were cut.

@@ -76,6 +76,11 @@ func (o origin) incarnation(head string) string {
 // headOf is the hash of a stream's first lines.
 func headOf(s sdk.Stream) string { return s.Incarnation[strings.LastIndex(s.Incarnation, "-")+1:] }
 
+// sameOrigin reports whether two streams are contents of one file.
+func sameOrigin(a, b sdk.Stream) bool {
+	return strings.TrimSuffix(a.Incarnation, headOf(a)) == strings.TrimSuffix(b.Incarnation, headOf(b))
+}
+
 func hashOf(head []byte) string {
 	sum := sha256.Sum256(head)
 	return fmt.Sprintf("%x", sum[:8])

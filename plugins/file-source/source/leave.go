@@ -51,6 +51,10 @@ func (p *pass) damaged(ctx context.Context, tn *turn, bad *damage) error {
 		p.table.suspect(tn.file)
 		return p.out.flush(ctx)
 	}
+	if tn.archived { // the settings do not ask for it
+		p.log.Warn("a compressed rotation cannot be read to its end", "file", tn.file.as, "error", bad)
+		return p.end(ctx, tn)
+	}
 	if p.set.OnBadFile == "fail" {
 		if err := p.out.flush(ctx); err != nil {
 			return err

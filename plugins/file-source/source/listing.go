@@ -15,11 +15,15 @@ type lister interface {
 // listings are directories as they were when first asked for.
 type listings map[string][]os.DirEntry
 
-func (l listings) named(dir, name string) []rotation {
+func (l listings) of(dir string) []os.DirEntry {
 	if _, ok := l[dir]; !ok {
 		l[dir], _ = os.ReadDir(dir)
 	}
-	found, _ := namedAmong(l[dir], dir, name)
+	return l[dir]
+}
+
+func (l listings) named(dir, name string) []rotation {
+	found, _ := namedAmong(l.of(dir), dir, name)
 	return found
 }
 

@@ -3,6 +3,8 @@ package source
 import (
 	"context"
 	"slices"
+
+	"github.com/twg-io/twg/sdk"
 )
 
 // lineage is a log with its rotations. Where the host starts their streams
@@ -18,7 +20,13 @@ type lineage struct {
 
 type ancestor struct {
 	rotation
-	file *file // nil: compressed, not readable or not recent
+	file    *file // nil: not readable, not recent, or an archive without a stream
+	archive *file // what file may become once the sink has been asked
+	// head is its stream by the first lines alone, and born when it was made; both zero if unknown.
+	head sdk.Stream
+	born int64
+	// familiar: a stream with that head was begun. This is known only of logs with archives.
+	familiar bool
 	// original is the stream that it continues if it is a copy; nil: it is none.
 	original *file
 	copied   bool // it was made after the live log, so it is a copy of that
@@ -63,14 +71,24 @@ func (l *lineage) readAs(a ancestor) *file {
 }
 
 // missed reports whether a was written after a rotation that the sink has begun,
-// and is no copy of another.
+// and is no copy of another. A familiar one among archives may be one that somebody has expanded.
 func (l *lineage) missed(a ancestor) bool {
-	return a.file != nil && !a.begun() && !l.mayBeCopy(a) && l.followsBegun(a)
+	return a.file != nil && !a.begun() && !l.mayBeCopy(a) &&
+		l.follows(a, func(o ancestor) bool { return o.begun() && !(a.familiar && o.isArchive()) })
 }
 
-func (l *lineage) followsBegun(a ancestor) bool {
+// mayBeAfter does not believe a lower number against both times: then the program counts up.
+// An archive's are those of its compression, which may come after the next rotation.
+func (a ancestor) mayBeAfter(o ancestor) bool {
+	older := 0 < a.born && a.born < o.born && a.mtime.Before(o.mtime) && (a.isArchive() || !o.isArchive())
+	return a.mayFollow(o.rotation) && (a.isDated() || !older)
+}
+
+func (a ancestor) isArchive() bool { return a.archive != nil }
+
+func (l *lineage) follows(a ancestor, such func(ancestor) bool) bool {
 	recent := l.past[max(0, len(l.past)-recentRotations):]
-	return slices.ContainsFunc(recent, func(o ancestor) bool { return o.begun() && a.mayFollow(o.rotation) })
+	return slices.ContainsFunc(recent, func(o ancestor) bool { return such(o) && a.mayBeAfter(o) })
 }
 
 func (l *lineage) mayBeCopy(a ancestor) bool {

@@ -17,7 +17,7 @@ func TestRotatedTwiceWhileNotRunning(t *testing.T) {
 		"numbered":              {"a.log.2", "a.log.1", "middle\n", "middle", false},
 		"dated":                 {"a.log-20260130", "a.log-20260131", "middle\n", "middle", false},
 		"the first is gone":     {"elsewhere", "a.log.1", "middle\n", "", true},
-		"compressed":            {"a.log.2", "a.log.1.gz", gz(t, "middle\n"), "", true},
+		"compressed":            {"a.log.2", "a.log.1.gz", gz(t, "middle\n"), "middle", false},
 		"a copy of the first":   {"a.log.2", "a.log.1", "one\n", "", true},
 		"a copy of the new log": {"a.log.1", "a.log.old", "new\n", "", true},
 	} {

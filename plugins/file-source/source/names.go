@@ -102,7 +102,7 @@ func (s *scanner) warnOfRepeats() {
 		for _, log := range logsOf(name) {
 			if live := s.places[log]; live != nil && !live.warned {
 				live.warned = true
-				s.log.Warn("the pattern matches a file and what looks like its rotated copy, so lines may be delivered again after each rotation; let it match the live file only", "file", log, "copy", name)
+				s.log.Warn("the pattern matches a file and what looks like its rotated copy, so lines may be delivered again after each rotation; let it match the live file only, unless the program writes to both names", "file", log, "copy", name)
 			}
 		}
 	}

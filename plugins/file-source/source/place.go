@@ -56,6 +56,7 @@ func (s *scanner) add(p *place, id sdk.Stream, pin *os.File) {
 		stream: id, as: p.name, path: s.root.join(p.name), seen: p.seen, since: p.since,
 		known: seen{inode: p.seen.inode, size: p.seen.size}, pin: pin, cut: p.cut == id,
 	}
+	s.noteHead(p)
 	s.takeBack()
 	s.table.add(p.file)
 }
@@ -146,6 +147,10 @@ func (s *scanner) seek(name string, f *file) (unread bool) {
 // lose gives a file up, and says what was not read of it.
 func (s *scanner) lose(name string, f *file) (unread bool) {
 	next := s.table.lose(f)
+	if f.archived != nil {
+		s.log.Warn("a compressed rotation was taken away before it was read to its end", "file", name, "rotated", f.path, "position", next)
+		return true
+	}
 	if left := f.seen.size - next; left > 0 && !content.Compressed(f.as) {
 		s.log.Warn("a file was taken away, replaced or cut before it was read to its end", "file", name, "position", next, "bytes_not_read", left)
 		return true

@@ -63,7 +63,7 @@ func (p *pass) endOf(ctx context.Context, tn *turn) (int64, error) {
 			end += int64(rec.Len)
 			continue
 		}
-		if err := p.fill(p.limits.MaxRecordBytes); err == io.EOF || errors.Is(err, content.ErrCut) {
+		if err := p.fill(p.limits.MaxRecordBytes); err == io.EOF || errors.Is(err, content.ErrCut) || tn.archived && errors.Is(err, content.ErrCorrupt) {
 			return end, nil
 		} else if err != nil {
 			return 0, err

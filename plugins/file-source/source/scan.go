@@ -42,6 +42,9 @@ type scanner struct {
 	added []string
 	// successions are those that this look has found.
 	successions []succession
+	// series are those that have archives.
+	series         map[string]*recentHeads
+	schemesChecked time.Time
 	// unfinished: this look has met a passing error. settled: there was one that
 	// has not.
 	unfinished, settled bool
@@ -63,7 +66,12 @@ type place struct {
 	cut    sdk.Stream // of the content that was seen to be cut here
 	warned bool       // that the pattern matches its rotations
 	// resumed: the rotations of this name were looked for.
-	resumed bool
+	// unasked: the sink has not answered about its archives.
+	resumed, unasked bool
+	heads            recentHeads
+	// grew: its file was appended to. rotated: so was one that has since left the name, and the pattern.
+	grew, rotated bool
+	schemeNamed   bool // by warnOfScheme
 	// reviewed is when that was last done, and renewed when they last may have changed.
 	reviewed, renewed time.Time
 	rotatedBytes      int64
@@ -76,7 +84,7 @@ type place struct {
 // scan looks for files until ctx ends; once, if what is added does not count.
 // Its pins outlast the readers that use them.
 func (r *reader) scan(ctx context.Context, mostPins int, readers *sync.WaitGroup) {
-	s := &scanner{reader: r, layout: newLayout(r.set), places: map[string]*place{}, shut: map[string]int{}, odd: map[string]int{}}
+	s := &scanner{reader: r, layout: newLayout(r.set), places: map[string]*place{}, shut: map[string]int{}, odd: map[string]int{}, series: map[string]*recentHeads{}}
 	if r.set.Follow && !r.set.byName() {
 		s.pins = pins{most: mostPins, inPlace: map[*place]struct{}{}}
 	}
@@ -158,7 +166,8 @@ func (s *scanner) once(ctx context.Context) error {
 		return nil
 	}
 	s.settled = true
-	s.resumeRotated()
+	s.warnOfSchemes()
+	s.resumeRotated(ctx)
 	if err := s.explainNothing(); err != nil {
 		return err
 	}

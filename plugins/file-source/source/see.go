@@ -18,6 +18,7 @@ func (s *scanner) see(name string, now seen) error {
 	if p.file != nil && now.size < p.seen.size {
 		s.table.shrunk(p.file, now.size, p.identified)
 	}
+	p.grew = p.grew || p.file != nil && now.size > p.seen.size
 	p.look, p.seen = s.look, now
 	switch {
 	case p.file == nil && (p.tries == 0 || p.tries < maxTries && s.quiet(p.since)):
@@ -43,7 +44,8 @@ func (s *scanner) placeOf(name string, now seen) *place {
 	p := &place{name: name}
 	if old != nil {
 		s.vacate(old)
-		p.warned, p.resumed = old.warned, old.resumed
+		p.warned, p.resumed, p.unasked, p.reviewed = old.warned, old.resumed, old.unasked, old.reviewed
+		p.rotated, p.schemeNamed = old.rotated || old.grew, old.schemeNamed
 		s.successions = append(s.successions, succession{old, p, old.seen})
 	}
 	s.places[name] = p

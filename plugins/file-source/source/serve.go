@@ -81,7 +81,7 @@ func (p *pass) turn(ctx context.Context, tn *turn) (more bool, err error) {
 	case errors.Is(err, fs.ErrNotExist), errors.Is(err, errReplaced):
 		return false, p.afterCopy(ctx, tn, p.stray)
 	case cut && tn.copy != "":
-		return false, p.passCopy(ctx, tn)
+		return false, p.passCopy(ctx, tn, errors.Is(err, content.ErrShort))
 	case cut:
 		return false, p.afterCopy(ctx, tn, p.beginAnew)
 	}
@@ -164,6 +164,8 @@ func (p *pass) recognize(ctx context.Context, in *content.Reader, tn *turn) (int
 		return 0, notReadable(tn.path, tn.from, err)
 	case incarnation != cmp.Or(tn.copy, tn.file.stream.Incarnation):
 		return 0, errReplaced
+	case tn.archived:
+		return sdk.MaxPosition, continues(ctx, in, tn)
 	}
 	if err := uncut(in, tn); err != nil {
 		return 0, err

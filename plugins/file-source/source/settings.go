@@ -47,7 +47,7 @@ func (s *Settings) check() sdk.Diagnostics {
 	}
 	if s.Follow && matchesRotated(s.Pattern) {
 		d = append(d, sdk.Diagnostic{Severity: sdk.SeverityWarning, Path: []string{"pattern"}, Summary: "Rotated logs would be read again",
-			Detail: "The pattern also matches the names that rotation gives a log (.1, .2.gz), and each is read from its beginning. Take the last * away: a rotated log is still read to its end."})
+			Detail: "The pattern also matches the names that rotation gives a log (.1, .2.gz), and each is read from its beginning. Take the last * away, unless the program itself writes to those names: a rotated log is still read to its end."})
 	}
 	for _, p := range [][2]string{{"path", s.Path}, {"rotated_dir", s.RotatedDir}} {
 		if strings.ContainsRune(p[1], 0) {

@@ -46,6 +46,8 @@ type file struct {
 	rotatedOf *lineage
 	// copy is the incarnation of the file at path, if that is a copy of this one.
 	copy string
+	// archived is set if that copy is compressed.
+	archived *content.Size
 	// stored: at a start, the sink held a part of it. begun: it did, or had it begin
 	// anew, as twg reset does.
 	stored, begun bool
@@ -234,7 +236,7 @@ func (t *table) changedAt(f *file, path string, s seen) {
 		f.path, f.seen, f.since = path, s, time.Now()
 		f.sighted = sighting{s, f.since}
 		f.strayed, f.last, f.gone, f.ended, f.suspect = false, false, false, false, false
-		f.pin, f.final, f.rotatedOf, f.copy, f.lastCopy = nil, false, nil, "", nil
+		f.pin, f.final, f.rotatedOf, f.copy, f.archived, f.lastCopy = nil, false, nil, "", nil, nil
 		t.streams[f.stream] = f // it may have been forgotten just now
 		t.dropElder(f)
 		t.offer(f)

@@ -1,0 +1,61 @@
+package source
+
+import (
+	"context"
+	"slices"
+
+	"github.com/twg-io/twg/plugins/file-source/content"
+	"github.com/twg-io/twg/sdk"
+)
+
+// An archive is a compressed rotation. It is read like a copy of its log.
+
+// archiveAs is an archive as a stream of its own; nil if it has no first lines to go by.
+func (s *scanner) archiveAs(log string, c rotation) *file {
+	in, err := content.Open(c.path, log)
+	if err != nil {
+		return nil // the settings do not ask for this file, so it is no bad one
+	}
+	defer in.Close()
+	size := in.StatedSize()
+	incarnation, _ := s.layout.incarnationOf(in, log, true)
+	if incarnation == "" || !in.Compressed() || in.Broken() {
+		return nil
+	}
+	f := restOf(s.stream(log, incarnation), log, c, incarnation)
+	if f.archived = &size; c.mtime.Before(f.since) {
+		f.since = c.mtime // an old one that breaks off is not waited for
+	}
+	return f
+}
+
+// continues makes sure that an archive holds what was delivered, from itself or from its log.
+func continues(ctx context.Context, in *content.Reader, tn *turn) error {
+	if uncut(in, tn) == nil || in.IsCopy(ctx, tn.witness) {
+		return nil
+	}
+	if err := in.SeekTo(ctx, tn.witness.End); err != nil {
+		return notReadable(tn.path, tn.from, err)
+	}
+	return errCut
+}
+
+// recentHeads are the first lines of the files that have lately had a name. An archive
+// that begins otherwise was never read.
+type recentHeads []sdk.Stream
+
+// note reports whether any of them is new.
+func (r *recentHeads) note(streams ...sdk.Stream) bool {
+	had := len(*r)
+	for _, s := range streams {
+		if !r.has(s) {
+			*r = append(*r, byHead(s))
+		}
+	}
+	defer r.trim()
+	return len(*r) > had
+}
+
+func (r *recentHeads) trim() { *r = slices.Delete(*r, 0, max(0, len(*r)-2*recentRotations)) }
+
+func (r *recentHeads) has(s sdk.Stream) bool { return slices.Contains(*r, byHead(s)) }

@@ -1,0 +1,104 @@
+package source
+
+import (
+	"os"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/twg-io/twg/plugins/file-source/content"
+)
+
+// Some programs never rename a log. They begin app-2026-02-01.log and compress the file before
+// it, whose name does not come back. Logs whose names differ only in numbers are a series.
+
+var numbers = regexp.MustCompile(`\d+`)
+
+// seriesOf is empty for a name that is of none.
+func seriesOf(name string) string {
+	dir, base := path.Split(name)
+	if !strings.HasSuffix(base, ".log") || !numbers.MatchString(base) {
+		return ""
+	}
+	return dir + numbers.ReplaceAllString(base, "*")
+}
+
+// seriesLineages returns the archives of each series that has one of these new files,
+// unless all of them are accounted for.
+func (s *scanner) seriesLineages(added []*place, dirs listings) (found []*lineage) {
+	byDir := map[string]map[string][]rotation{}
+	for _, p := range added {
+		series, dir := seriesOf(p.name), path.Dir(p.name)
+		if series == "" {
+			continue
+		}
+		if byDir[dir] == nil {
+			byDir[dir] = s.archivesBySeries(dir, dirs.of(s.root.join(dir)))
+		}
+		if l := s.seriesLineage(p, byDir[dir][series]); s.hasNews(p, l) {
+			found = append(found, l)
+		}
+		delete(byDir[dir], series)
+	}
+	return found
+}
+
+func (s *scanner) archivesBySeries(dir string, entries []os.DirEntry) map[string][]rotation {
+	found := map[string][]rotation{}
+	for _, e := range entries {
+		if !content.Compressed(e.Name()) {
+			continue
+		}
+		name := path.Join(dir, e.Name())
+		if series := seriesOf(expanded(name)); series != "" && s.isOrphan(name) {
+			if info, err := e.Info(); err == nil && info.Mode().IsRegular() && info.Size() > 0 {
+				found[series] = append(found[series], rotation{path: s.root.join(name), seen: seenAs(info)})
+			}
+		}
+	}
+	return found
+}
+
+func expanded(archive string) string { return strings.TrimSuffix(archive, path.Ext(archive)) }
+
+// isOrphan reports whether an archive is all that is left of a matching file, and is not read otherwise.
+func (s *scanner) isOrphan(name string) bool {
+	log := s.root.join(expanded(name))
+	if !s.root.matches(log) || s.root.matches(s.root.join(name)) {
+		return false
+	}
+	_, err := os.Lstat(log)
+	return err != nil && !slices.ContainsFunc(logsOf(name), func(log string) bool { return s.places[log] != nil })
+}
+
+func (s *scanner) seriesLineage(p *place, archives []rotation) *lineage {
+	l := &lineage{name: p.name}
+	slices.SortStableFunc(archives, newerFirst)
+	for _, c := range slices.Backward(archives[:min(len(archives), recentRotations)]) {
+		log := path.Join(path.Dir(p.name), expanded(path.Base(c.path)))
+		l.past = append(l.past, newAncestor(c, nil, s.archiveAs(log, c)))
+	}
+	return l
+}
+
+// hasNews spares the sink a question at each rotation.
+func (s *scanner) hasNews(p *place, l *lineage) bool {
+	if len(l.past) == 0 {
+		return false
+	}
+	series := seriesOf(p.name)
+	first := s.series[series] == nil
+	if first {
+		s.series[series] = new(slices.Clone(p.heads))
+	}
+	return s.series[series].note(l.heads()...) || first
+}
+
+// noteHead says that a stream is read from its own file.
+func (s *scanner) noteHead(p *place) {
+	p.heads.note(p.file.stream)
+	if heads := s.series[seriesOf(p.name)]; heads != nil {
+		heads.note(p.file.stream)
+	}
+}
