@@ -88,11 +88,17 @@ func (s *scanner) hasNews(p *place, l *lineage) bool {
 		return false
 	}
 	series := seriesOf(p.name)
-	first := s.series[series] == nil
-	if first {
-		s.series[series] = new(slices.Clone(p.heads))
+	if heads := s.series[series]; heads != nil {
+		return heads.note(l.heads()...)
 	}
-	return s.series[series].note(l.heads()...) || first
+	s.series[series] = new(slices.Concat(l.heads(), p.heads))
+	return slices.ContainsFunc(l.past, func(a ancestor) bool { return !a.isArchive() || !s.table.followsLogOf(a.archive) })
+}
+
+func (t *table) followsLogOf(archive *file) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.beginsLikeAnElder(archive)
 }
 
 // noteHead says that a stream is read from its own file.

@@ -38,8 +38,7 @@ func TestASeriesWhoseFilesAreCompressed(t *testing.T) {
 
 func TestASeriesDoesNotAskAtEachRotation(t *testing.T) {
 	scene(t, "while the sink is away", func(t *testing.T, h *host, dir string) {
-		put(t, dir, day(1), "ancient\n")
-		nextDay(t, dir, 1, "one")
+		put(t, dir, day(2), "one\n")
 		h.open(dir, logs).has("one")
 		h.until("an outage", func() bool { h.recallErr = errors.New("away"); return true })
 		nextDay(t, dir, 2, "two")
