@@ -18,7 +18,7 @@ var sharedEnv = []string{
 // PGHOST, PGDATABASE and the like stay out: where records go is for the pipeline
 // file to say, not for the shell that twg was started from.
 var pluginEnv = map[string][]string{
-	"postgres":     {"PGPASSWORD", "PGPASSFILE", "PGSERVICEFILE", "PGSSL*"},
+	"postgres":     {"PGPASSWORD", "PGPASSFILE", "PGSERVICEFILE", "PGSSL*", "PGREQUIREAUTH", "PGCHANNELBINDING"},
 	"kafka-source": {"AWS_*"},
 }
 

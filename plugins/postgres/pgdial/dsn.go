@@ -21,6 +21,7 @@ var (
 	errAmbiguous = errors.New(`it is not clear where the password ends; inside the parts of a URL write %40 for @, %2F for / and %25 for %, or give the password in PGPASSWORD`)
 	errSeparator = errors.New(`a password or a whole address stands inside another value; separate the pairs of a list by spaces, and put "/database?" before those of a URL and "&" between them`)
 	errService   = errors.New("the service is not in the service file (PGSERVICEFILE or ~/.pg_service.conf), or that file cannot be read")
+	errAuth      = errors.New("require_auth or PGREQUIREAUTH must list methods such as scram-sha-256, md5, password or none; put ! before each of them to forbid those instead")
 	errTLS       = errors.New("sslmode is misspelt, or the files of sslrootcert, sslcert and sslkey are not PEM or do not belong together")
 )
 
@@ -138,7 +139,7 @@ func (d dsn) config() (*pgx.ConnConfig, error) {
 	case slices.ContainsFunc(hosts, isNoHost):
 		return nil, errDSN
 	}
-	return cfg, nil
+	return cfg, applyLibpq(cfg)
 }
 
 func isNoHost(host string) bool {
@@ -158,6 +159,8 @@ func (d dsn) unreadable(err error) error {
 		return fmt.Errorf("the client certificate %s does not match the key in sslkey; renew both files together", d.certificateFile())
 	case strings.Contains(err.Error(), "failed to configure TLS"):
 		return errTLS
+	case strings.Contains(err.Error(), "invalid require_auth"):
+		return errAuth
 	}
 	return errDSN
 }
