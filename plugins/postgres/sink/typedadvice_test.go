@@ -38,3 +38,10 @@ func TestTypedAdviceAddsAKeyColumnBeforeItsIndex(t *testing.T) {
 	r.start().write(0, put(1, 1), put(1, 2))
 	r.want(amounts, "1|1 1|2")
 }
+
+func TestTypedAdviceReplacesTheConstraintThatIsDeferrable(t *testing.T) {
+	r := newTypedRig(t, "upsert", "create table orders (id integer primary key)", "alter table orders add constraint late unique (id) deferrable")
+	r.query(r.refusesToStart(`drop constraint "late"`))
+	r.start().write(0, put(1, 1), put(1, 2))
+	r.want(amounts, "1|2")
+}

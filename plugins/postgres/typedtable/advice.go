@@ -53,7 +53,7 @@ func conversion(c *column, want string) (sql, remark string) {
 	case want == "jsonb":
 		return "to_jsonb(" + quote(c.name) + ")", ""
 	case number && (want == "timestamptz" || want == "timestamp"):
-		return "timestamptz 'epoch' + (" + text + "::numeric || ' seconds')::interval", " (if its numbers count milliseconds or microseconds, write that for seconds)"
+		return "timestamptz 'epoch' + " + text + "::numeric * interval '1 seconds'", " (if its numbers count milliseconds or microseconds, write that for seconds)"
 	case number && want == "date":
 		return fmt.Sprintf("case when %[1]s::numeric > 99999 then %[1]s::date else date 'epoch' + %[1]s::integer end", text), " (this takes six or more digits for year, month and day, and fewer for days since 1970)"
 	default:

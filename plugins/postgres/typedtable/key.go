@@ -11,7 +11,7 @@ import (
 
 // keyIndexesSQL finds the unique indexes of table $1 that "on conflict" takes for the columns $2.
 const keyIndexesSQL = `from pg_index
-	where indrelid = $1 and indisunique and indisvalid and indpred is null and indnkeyatts = cardinality($2::text[])
+	where indrelid = $1 and indisunique and not indisexclusion and indisvalid and indpred is null and indnkeyatts = cardinality($2::text[])
 	and $2 <@ array(select attname::text from pg_attribute where attrelid = $1 and attnum = any(indkey[0:indnkeyatts - 1]))`
 
 // checkKeyColumns does not let twg add one: no index has it, and stored rows would lack their key.
@@ -99,8 +99,11 @@ func (r *relation) readOperators(rows pgx.Rows) error {
 }
 
 // keySQL replaces a primary key of the contract's columns, which would go on refusing
-// rows that differ only in the new key. A key that the table fills itself stays.
+// rows that differ only in the new key. A key that the table fills itself stays, as does a temporal one.
 func (w *Writer) keySQL(ctx context.Context, t *target, columns string) (string, error) {
+	if deferrable, err := t.rel.deferrableUnique(ctx, w.conn, namesOf(t.keys)); err != nil || deferrable != "" {
+		return fmt.Sprintf("alter table %s drop constraint %s, add unique (%s);", t.name, quote(deferrable), columns), err
+	}
 	old, err := t.rel.primaryKeyWithin(ctx, w.conn, namesOf(t.fields))
 	if old == "" {
 		return fmt.Sprintf("create unique index on %s (%s);", t.name, columns), err
@@ -108,9 +111,16 @@ func (w *Writer) keySQL(ctx context.Context, t *target, columns string) (string,
 	return fmt.Sprintf("alter table %s drop constraint %s, add primary key (%s);", t.name, quote(old), columns), err
 }
 
+// deferrableUnique names such a constraint on these columns, if there is one.
+func (r *relation) deferrableUnique(ctx context.Context, conn *pgx.Conn, names []string) (name string, err error) {
+	err = conn.QueryRow(ctx, `select coalesce(min(conname::text), '') from pg_constraint where conrelid = $1 and contype = 'u' and condeferrable
+		and conindid in (select indexrelid `+keyIndexesSQL+`)`, r.oid, names).Scan(&name)
+	return name, err
+}
+
 // primaryKeyWithin names the primary key if it has no columns but these.
 func (r *relation) primaryKeyWithin(ctx context.Context, conn *pgx.Conn, names []string) (name string, err error) {
-	err = conn.QueryRow(ctx, `select coalesce(min(conname::text), '') from pg_constraint where conrelid = $1 and contype = 'p'
+	err = conn.QueryRow(ctx, `select coalesce(min(conname::text), '') from pg_constraint where conrelid = $1 and contype = 'p' and conexclop is null
 		and $2::text[] @> array(select attname::text from pg_attribute where attrelid = $1 and attnum = any(conkey))`, r.oid, names).Scan(&name)
 	return name, err
 }
