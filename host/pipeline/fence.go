@@ -58,6 +58,6 @@ func recentFences(fences []time.Time) []time.Time {
 // reason names the new owner.
 func (e *env) takenOver(s sdk.Stream, reason string) error {
 	return fmt.Errorf("stream %s was taken over: %s. This host (%s) had it before, and no server assigns the streams of a source whose position the sink keeps: "+
-		"two hosts must not read the same ones. Leave one of them running. If there is no other, the sink was restored to an older state: start this one again",
+		"two hosts must not read the same ones. Leave one of them running. If there is no other, the sink was restored to an older state, or its address has moved to another server: start this one again",
 		s, reason, e.cfg.Owner)
 }

@@ -128,7 +128,7 @@ func (r *reader) replaceTopics() {
 			continue
 		}
 		if id != [16]byte{} { // else an upgrade of the brokers has given it an id
-			r.log.Warn("the topic was deleted and created again: it is another stream now", "topic", topic)
+			r.log.Warn("the topic was deleted and created again, or its cluster was replaced: it is another stream now", "topic", topic)
 		}
 		r.announceAnew(topic, info.id)
 	}
