@@ -10,13 +10,14 @@ type Recaller interface {
 	Recall(ctx context.Context, suffixes []string) ([]Recalled, error)
 }
 
-// Recalled is a stream, named as its source would assign it. A Start would begin at Next.
+// Recalled is a stream, named as its source would assign it. A Start would begin at Next,
+// or later if writes are still on their way: even one at 0 must keep its name.
 type Recalled struct {
 	Stream Stream
 	Next   int64
 }
 
-// Recall returns the streams that the gating sink has begun and whose incarnations end in
+// Recall returns the streams that the gating sink knows and whose incarnations end in
 // one of the suffixes. It is for a source that can work out only a part of an old stream's name.
 // The host lists all streams for it, so ask for everything at once, and give ctx a deadline.
 // The error is errors.ErrUnsupported if this host or sink can never tell.

@@ -28,7 +28,7 @@ func Recall(ctx context.Context, store sdk.OffsetStore, suffixes []string) ([]sd
 		}
 		covered = append(covered, more...)
 	}
-	return begun(covered), nil
+	return positions(covered), nil
 }
 
 // GatedStreams fails with errors.ErrUnsupported if the store cannot list its streams. An older
@@ -61,14 +61,17 @@ func endingIn(streams []sdk.Stream, suffixes []string) []sdk.Stream {
 	})
 }
 
-// begun gives each stream the position under its latest name.
-func begun(covered []sdk.StreamCoverage) []sdk.Recalled {
+// positions gives each stream the position under its latest name.
+func positions(covered []sdk.StreamCoverage) []sdk.Recalled {
 	slices.SortFunc(covered, func(a, b sdk.StreamCoverage) int { return cuts(a.Stream) - cuts(b.Stream) })
 	latest := map[sdk.Stream]sdk.Recalled{}
 	for _, c := range covered {
-		if c.Stream.Incarnation = Uncut(c.Stream.Incarnation); isKnown(c.Set) {
-			latest[c.Stream] = sdk.Recalled{Stream: c.Stream, Next: c.Set.FirstHole()}
+		c.Stream.Incarnation = Uncut(c.Stream.Incarnation)
+		r := sdk.Recalled{Stream: c.Stream, Next: latest[c.Stream].Next}
+		if isKnown(c.Set) {
+			r.Next = c.Set.FirstHole()
 		}
+		latest[c.Stream] = r
 	}
 	return slices.Collect(maps.Values(latest))
 }

@@ -31,14 +31,14 @@ func (l listingStore) Coverage(_ context.Context, _ string, streams []sdk.Stream
 	return out, nil
 }
 
-func TestRecallTellsWhereBegunStreamsWouldStart(t *testing.T) {
+func TestRecallTellsWhereStreamsWouldStart(t *testing.T) {
 	store := listingStore{sets: map[string]*coverage.Set{
 		"hole-a": set(iv(0, 5), iv(7, 9)), "acquired-a": set(), "a-other": set(iv(0, 1)), "": set(iv(0, 1)),
 		"cut-bb": set(iv(0, 50)), "cut-bb~9": set(iv(0, 90)), "cut-bb~10": set(iv(0, 10)), "cut-bb~11": set(),
 	}}
 	found, err := Recall(t.Context(), store, []string{"-a", "-bb"})
 	slices.SortFunc(found, func(a, b sdk.Recalled) int { return int(a.Next - b.Next) })
-	if want := []sdk.Recalled{{Stream: named("hole-a"), Next: 5}, {Stream: named("cut-bb"), Next: 10}}; err != nil || !slices.Equal(found, want) {
+	if want := []sdk.Recalled{{Stream: named("acquired-a")}, {Stream: named("hole-a"), Next: 5}, {Stream: named("cut-bb"), Next: 10}}; err != nil || !slices.Equal(found, want) {
 		t.Errorf("got %v, %v; want %v", found, err, want)
 	}
 }

@@ -4424,7 +4424,7 @@ func (x *Drained) GetError() *Error {
 	return nil
 }
 
-// Asks for the streams that the gating sink has begun and whose incarnations
+// Asks for the streams that the gating sink knows and whose incarnations
 // end in one of the suffixes. The source numbers these requests.
 type Recall struct {
 	state    protoimpl.MessageState `protogen:"open.v1"`
@@ -4560,7 +4560,7 @@ type RecalledStream struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// As the source would assign it.
 	Stream *Stream `protobuf:"bytes,1,opt,name=stream,proto3" json:"stream,omitempty"`
-	// Where a Start would begin.
+	// Where a Start would begin, unless writes are still on their way.
 	Next          int64 `protobuf:"varint,2,opt,name=next,proto3" json:"next,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

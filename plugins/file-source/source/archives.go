@@ -2,7 +2,10 @@ package source
 
 import (
 	"context"
+	"errors"
+	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/twg-io/twg/plugins/file-source/content"
 	"github.com/twg-io/twg/sdk"
@@ -11,7 +14,11 @@ import (
 // An archive is a compressed rotation. It is read like a copy of its log.
 
 // archiveAs is an archive as a stream of its own; nil if it has no first lines to go by.
+// bzip2 is left out: it states no size, and is too slow to expand at every start.
 func (s *scanner) archiveAs(log string, c rotation) *file {
+	if strings.EqualFold(filepath.Ext(c.path), ".bz2") {
+		return nil
+	}
 	in, err := content.Open(c.path, log)
 	if err != nil {
 		return nil // the settings do not ask for this file, so it is no bad one
@@ -32,12 +39,20 @@ func (s *scanner) archiveAs(log string, c rotation) *file {
 // continues makes sure that an archive holds what was delivered, from itself or from its log.
 func continues(ctx context.Context, in *content.Reader, tn *turn) error {
 	if uncut(in, tn) == nil || in.IsCopy(ctx, tn.witness) {
-		return nil
+		return intact(ctx, in, tn)
 	}
 	if err := in.SeekTo(ctx, tn.witness.End); err != nil {
 		return notReadable(tn.path, tn.from, err)
 	}
 	return errCut
+}
+
+// intact goes to an archive's checksum, which comes after the lines that damage has garbled.
+func intact(ctx context.Context, in *content.Reader, tn *turn) error {
+	if err := in.SeekTo(ctx, sdk.MaxPosition); errors.Is(err, content.ErrCorrupt) {
+		return notReadable(tn.path, tn.from, err)
+	}
+	return nil
 }
 
 // recentHeads are the first lines of the files that have lately had a name. An archive

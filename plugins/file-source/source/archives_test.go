@@ -17,11 +17,18 @@ import (
 
 // Recall implements sdk.Recaller.
 func (h *host) Recall(_ context.Context, heads []string) (found []sdk.Recalled, _ error) {
+	if h.recalling != nil {
+		<-h.recalling
+	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for s := range h.store {
-		if name := cmp.Or(h.names[s], s); slices.Contains(heads, headOf(s)) && (name != s || h.store[s].next > 0) {
-			found = append(found, sdk.Recalled{Stream: s, Next: cmp.Or(h.store[name], &kept{}).next})
+		r := sdk.Recalled{Stream: s}
+		if k := h.store[cmp.Or(h.names[s], s)]; k != nil && !h.unconfirmed {
+			r.Next = k.next
+		}
+		if slices.Contains(heads, headOf(s)) {
+			found = append(found, r)
 		}
 	}
 	return found, h.recallErr
@@ -127,7 +134,9 @@ func TestArchivesWaitForASinkThatCanTell(t *testing.T) {
 			leftWith(t, h, dir, ".1.gz top one last")
 			h.recallErr = err
 			h.open(dir, logs).has("top", "one", "new")
-			h.awaitLog("a.log.1.gz")
+			if contains(h.said(), "a.log.1.gz") != (later == "") || !contains(h.said(), "WARN") {
+				t.Error(h.said())
+			}
 			h.until("an answer", func() bool { h.recallErr = nil; return true })
 			elapse(10 * time.Second)
 			h.has(strings.Fields("top one new " + later)...)
@@ -191,4 +200,41 @@ func TestHistoryThatCountsUpStaysUnread(t *testing.T) {
 			h.open(dir, logs).has("one", "new")
 		})
 	}
+}
+
+func TestAnArchiveKeepsAStreamWhoseWritesAreOnTheirWay(t *testing.T) {
+	scene(t, "when the source is opened anew", func(t *testing.T, h *host, dir string) {
+		leftWith(t, h, dir, ".2.gz top one last", ".1.gz middle")
+		h.unconfirmed = true
+		h.open(dir, logs).has("top", "one", "last", "middle", "new")
+	})
+}
+
+func TestFilesAreFollowedWhileTheSinkIsAsked(t *testing.T) {
+	scene(t, "and keep their order", func(t *testing.T, h *host, dir string) {
+		leftWith(t, h, dir, ".2.gz top one last", ".1 plain")
+		h.recalling = make(chan struct{})
+		h.open(dir, logs).has("top", "one")
+		for _, line := range []string{"newer\n", "newest\n"} {
+			must(t, os.Remove(dir+"/a.log"))
+			put(t, dir, "a.log", line)
+			elapse(2 * time.Second)
+		}
+		close(h.recalling)
+		want := strings.Fields("top one last plain new newer newest")
+		h.has(want...)
+		h.arrivedInOrder(want...)
+	})
+}
+
+func TestAnArchiveWithAWrongChecksumGivesNoLines(t *testing.T) {
+	scene(t, "but a warning", func(t *testing.T, h *host, dir string) {
+		leftWith(t, h, dir)
+		damaged := []byte(gz(t, "top\none\n"+strings.Repeat("garbled\n", 1<<14)))
+		damaged[len(damaged)-5]++
+		put(t, dir, "a.log.1.gz", string(damaged))
+		if h.open(dir, logs).has("top", "one", "new"); !contains(h.said(), "cannot be read to its end") {
+			t.Error(h.said())
+		}
+	})
 }

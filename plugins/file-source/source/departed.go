@@ -82,7 +82,7 @@ func (s *scanner) follow(p *place, placed bool) bool {
 	}
 	switch f := s.table.snapshot(p.file); {
 	case f.pin != p.pin || s.table.of(f.stream) != p.file:
-		return f.turn != nil
+		return f.turn != nil || s.asking && f.rotatedOf != nil
 	case f.gone:
 	case f.strayed && s.outgrewHead(p, &f):
 		s.table.lose(p.file)

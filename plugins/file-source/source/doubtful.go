@@ -89,7 +89,7 @@ func fits(path string, w content.Witness) bool {
 func (r *reader) warnOfUnread(name string, paths []string) {
 	if len(paths) > 0 {
 		r.log.Warn("rotated files are not read, and twg cannot tell whether the sink has their lines; "+
-			"if it lacks them, copy the files to new names that the pattern matches, and remove compressed originals, which a restart may read too",
+			"if it lacks them, move the files to new names and let the pattern match those",
 			"file", name, "count", len(paths), "rotated", strings.Join(paths[:min(len(paths), recentRotations)], ", "))
 	}
 }

@@ -26,6 +26,18 @@ func (t *table) addElder(f *file) {
 	})
 }
 
+// keepLast has f and its successors, if it is an elder, stay behind those that are added
+// until restore is called. The table is locked.
+func (t *table) keepLast(f *file) (restore func()) {
+	if f == nil || !slices.Contains(t.elders[f.as], f) {
+		return func() {}
+	}
+	all := t.elders[f.as]
+	i := slices.Index(all, f)
+	t.elders[f.as] = all[:i:i]
+	return func() { t.elders[f.as] = append(t.elders[f.as], all[i:]...) }
+}
+
 // dropElder undoes outlived. The table is locked.
 func (t *table) dropElder(f *file) {
 	f.overlapsAt = 0

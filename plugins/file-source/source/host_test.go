@@ -50,6 +50,10 @@ type host struct {
 	readDir readDir
 	// wantCredit counts the readers that have a frame to send.
 	wantCredit atomic.Int32
+	// recalling, if set, holds Recall up until it is closed.
+	recalling chan struct{}
+	// unconfirmed: Recall sees no rows.
+	unconfirmed bool
 	// recallErr is the answer to Recall, if it is set.
 	recallErr error
 	// tune changes the source before it is opened.

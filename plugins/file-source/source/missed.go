@@ -124,6 +124,7 @@ func (t *table) addLineage(l *lineage) {
 	t.locked(func() {
 		t.lineages = append(t.lineages, l)
 		t.limitWaitOf(l)
+		defer t.keepLast(l.live)()
 		for _, a := range l.past {
 			for _, f := range []*file{a.original, a.file} {
 				if f != nil && f.rotatedOf == l && t.streams[f.stream] == nil {

@@ -3,7 +3,7 @@ package source
 import (
 	"context"
 	"errors"
-	"slices"
+	"sync"
 	"time"
 
 	"github.com/twg-io/twg/sdk"
@@ -12,11 +12,7 @@ import (
 // Compression gives a rotation a new inode. Of its stream's name, only the hash of the first
 // lines is left, so the sink is asked which of its streams has that.
 
-const (
-	// No file is looked at while the sink is asked.
-	firstRecall = 30 * time.Second
-	laterRecall = 5 * time.Second
-)
+const recallPatience = 30 * time.Second
 
 // recollection is what is known about first lines. Its keys are streams named by those alone.
 type recollection struct {
@@ -43,7 +39,10 @@ func (s *scanner) resumeArchives(ctx context.Context, lineages []*lineage) {
 		if err == nil {
 			s.placeArchives(l, known)
 		}
-		s.places[l.name].unasked = passing
+		if p := s.places[l.name]; p != nil {
+			p.unasked = passing
+		}
+		l.review = l.review || passing // nobody is to move what may yet be read
 		s.table.addLineage(l)
 	}
 }
@@ -64,16 +63,37 @@ func (s *scanner) recollect(ctx context.Context, lineages []*lineage) (recollect
 	return known, err
 }
 
-func (s *scanner) ask(ctx context.Context, heads []string) ([]sdk.Recalled, error) {
-	patience := laterRecall
-	if s.look == 1 {
-		patience = firstRecall
+// ask goes on looking at the files meanwhile, since they do not wait for a sink that is away.
+func (s *scanner) ask(ctx context.Context, heads []string) (found []sdk.Recalled, err error) {
+	asking, cancel := context.WithTimeout(ctx, recallPatience)
+	var answer sync.WaitGroup
+	answer.Go(func() {
+		defer cancel()
+		found, err = sdk.Recall(asking, s.events, heads)
+	})
+	s.lookUntil(ctx, asking)
+	answer.Wait()
+	return found, err
+}
+
+func (s *scanner) lookUntil(ctx, over context.Context) {
+	s.asking = true
+	defer func() { s.asking = false }()
+	for s.idle(over); over.Err() == nil; s.idle(over) {
+		if !s.set.Follow {
+			continue
+		}
+		if err := s.lookAround(ctx); err != nil {
+			s.fail(ctx, err)
+			return
+		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	s.pulse.looking.Store(false) // the file system is not to blame
+}
+
+func (s *scanner) idle(ctx context.Context) {
+	s.pulse.looking.Store(false)
 	defer s.pulse.looking.Store(true)
-	return sdk.Recall(ctx, s.events, heads)
+	rest(ctx, s.set.PollInterval)
 }
 
 // heads are those of the recent rotations, oldest first, and the log's.
@@ -99,52 +119,4 @@ func (t *table) eldersByHead() map[sdk.Stream]*file {
 		}
 	}
 	return found
-}
-
-func (s *scanner) placeArchives(l *lineage, known recollection) {
-	for i, a := range l.past {
-		l.past[i].familiar = len(known.stored[a.head]) > 0 || known.followed[a.head] != nil
-	}
-	for i, a := range slices.Backward(l.past) {
-		if a.archive != nil {
-			s.placeArchive(l, &l.past[i], known)
-		}
-	}
-}
-
-func (s *scanner) placeArchive(l *lineage, a *ancestor, known recollection) {
-	if a.file = s.streamIn(l, *a, known); a.file == nil {
-		return
-	}
-	a.copied = l.live != nil && sameOrigin(a.file.stream, l.live.stream)
-	if a.file == a.archive {
-		a.file.rotatedOf = l
-		s.pins.keepIfSpare(a.file)
-	}
-}
-
-// streamIn is nil for an archive that may be another's twin, or is older than all that the sink has.
-func (s *scanner) streamIn(l *lineage, a ancestor, known recollection) *file {
-	switch stored, elder := known.stored[a.head], known.followed[a.head]; {
-	case known.onDisk[a.head] > 1, len(stored) > 1, elder != nil && elder.as != a.archive.as:
-	case elder != nil:
-		return standIn(elder.stream)
-	case len(stored) == 1:
-		return s.restIn(a.archive, stored[0])
-	case slices.ContainsFunc(l.past, func(o ancestor) bool { return o.familiar && a.mayBeAfter(o) }):
-		return a.archive
-	}
-	return nil
-}
-
-// restIn lets an archive continue a stream. One that the sink has whole is not expanded.
-func (s *scanner) restIn(archive *file, r sdk.Recalled) *file {
-	switch {
-	case s.table.of(r.Stream) != nil:
-		return nil // another log of the topic begins alike
-	case archive.archived.Is(r.Next):
-		return standIn(r.Stream)
-	}
-	archive.stream, archive.begun = r.Stream, true
-	return archive
 }

@@ -47,7 +47,7 @@ func (s *scanner) resume(p *place, dirs survey) []*lineage {
 }
 
 func (s *scanner) lineageOf(p *place, newestFirst []rotation) *lineage {
-	l := &lineage{name: p.name, live: p.file, review: p.resumed}
+	l := &lineage{name: p.name, live: p.file, review: p.resumed && !p.unasked}
 	asked := 0 // of all rotations, as an empty one may have been the log
 	for i, old := range newestFirst {
 		if old.size == 0 {

@@ -42,6 +42,8 @@ type scanner struct {
 	added []string
 	// successions are those that this look has found.
 	successions []succession
+	// asking: lineages wait for the sink, and are not in the table yet.
+	asking bool
 	// series are those that have archives.
 	series         map[string]*recentHeads
 	schemesChecked time.Time
@@ -143,6 +145,23 @@ func (s *scanner) once(ctx context.Context) error {
 	s.pulse.looking.Store(true)
 	defer s.pulse.looking.Store(false)
 	defer func() { s.table.traced(s.untraced()) }()
+	if err := s.lookAround(ctx); err != nil || s.unfinished {
+		return err
+	}
+	s.settled = true
+	s.warnOfSchemes()
+	if s.resumeRotated(ctx); s.unfinished {
+		return nil
+	}
+	if err := s.explainNothing(); err != nil {
+		return err
+	}
+	s.table.looked()
+	return nil
+}
+
+// lookAround is the part of a look that needs no answer from the sink.
+func (s *scanner) lookAround(ctx context.Context) error {
 	s.look++
 	if !s.unfinished {
 		s.beganBefore = s.began
@@ -162,16 +181,6 @@ func (s *scanner) once(ctx context.Context) error {
 	s.forgetListings() // they were lost after what was seen
 	s.seekLost()
 	s.table.recheck(time.Now(), s.set.QuietAfter)
-	if s.unfinished {
-		return nil
-	}
-	s.settled = true
-	s.warnOfSchemes()
-	s.resumeRotated(ctx)
-	if err := s.explainNothing(); err != nil {
-		return err
-	}
-	s.table.looked()
 	return nil
 }
 

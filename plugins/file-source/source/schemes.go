@@ -37,9 +37,12 @@ func (s *scanner) warnOfScheme(p *place, rotations []rotation) bool {
 	return i >= 0
 }
 
+// copyTime is how long renamecopy may take to copy a log that already has its successor.
+const copyTime = 30 * time.Second
+
 // isSequel reports whether c was made and written after its log, and is no copy of it.
 func (s *scanner) isSequel(p *place, c rotation) bool {
-	if p.file == nil || c.size == 0 || content.Compressed(c.path) || c.mtime.Sub(p.seen.mtime) < sameMoment {
+	if p.file == nil || c.size == 0 || content.Compressed(c.path) || c.mtime.Sub(p.seen.mtime) < copyTime {
 		return false
 	}
 	log, _ := originAt(s.root.join(p.name))

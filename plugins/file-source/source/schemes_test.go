@@ -46,7 +46,7 @@ func TestAWriterThatMovesOnIsNamedOnce(t *testing.T) {
 			nextTick(t)
 			put(t, dir, c.second, c.text)
 			touch(t, dir, "a.log", 0)
-			touch(t, dir, "a.log.1", c.age)
+			touch(t, dir, "a.log.1", 60*c.age)
 			if elapse(3 * schemesEvery); strings.Count(h.said(), "newer than its log") != c.want {
 				t.Errorf("want %d warnings:\n%s", c.want, h.said())
 			}

@@ -45,7 +45,7 @@ func (s *scanner) placeOf(name string, now seen) *place {
 	if old != nil {
 		s.vacate(old)
 		p.warned, p.resumed, p.unasked, p.reviewed = old.warned, old.resumed, old.unasked, old.reviewed
-		p.rotated, p.schemeNamed = old.rotated || old.grew, old.schemeNamed
+		p.rotated, p.schemeNamed = old.rotated || old.grew && !s.set.comparesAll(), old.schemeNamed
 		s.successions = append(s.successions, succession{old, p, old.seen})
 	}
 	s.places[name] = p

@@ -11,17 +11,17 @@ import (
 )
 
 // Some programs never rename a log. They begin app-2026-02-01.log and compress the file before
-// it, whose name does not come back. Logs whose names differ only in numbers are a series.
+// it, whose name does not come back. Logs whose names differ only in a date, and numbers behind it, are a series.
 
-var numbers = regexp.MustCompile(`\d+`)
+var dated = regexp.MustCompile(`20\d\d[._-]?` + month + `[\d._T-]*`)
 
 // seriesOf is empty for a name that is of none.
 func seriesOf(name string) string {
 	dir, base := path.Split(name)
-	if !strings.HasSuffix(base, ".log") || !numbers.MatchString(base) {
+	if !strings.HasSuffix(base, ".log") || !dated.MatchString(base) {
 		return ""
 	}
-	return dir + numbers.ReplaceAllString(base, "*")
+	return dir + dated.ReplaceAllString(base, "*")
 }
 
 // seriesLineages returns the archives of each series that has one of these new files,
@@ -73,7 +73,7 @@ func (s *scanner) isOrphan(name string) bool {
 }
 
 func (s *scanner) seriesLineage(p *place, archives []rotation) *lineage {
-	l := &lineage{name: p.name}
+	l := &lineage{name: p.name, live: p.file}
 	slices.SortStableFunc(archives, newerFirst)
 	for _, c := range slices.Backward(archives[:min(len(archives), recentRotations)]) {
 		log := path.Join(path.Dir(p.name), expanded(path.Base(c.path)))
@@ -91,7 +91,7 @@ func (s *scanner) hasNews(p *place, l *lineage) bool {
 	if heads := s.series[series]; heads != nil {
 		return heads.note(l.heads()...)
 	}
-	s.series[series] = new(slices.Concat(l.heads(), p.heads))
+	s.series[series] = new(recentHeads(l.heads()))
 	return slices.ContainsFunc(l.past, func(a ancestor) bool { return !a.isArchive() || !s.table.followsLogOf(a.archive) })
 }
 

@@ -64,3 +64,18 @@ func TestArchivesOfASeriesThatAreNotToBeResumed(t *testing.T) {
 		})
 	}
 }
+
+func TestWhichLogsAreOfOneSeries(t *testing.T) {
+	for names, want := range map[[2]string]bool{
+		{"app-2026-12-31.9.log", "app-2027-01-01.0.log"}: true,
+		{"20270101_app.log", "20270102_app.log"}:         true,
+		{"web1-2027-01-01.log", "web2-2027-01-01.log"}:   false,
+		{"a/2027-01-01.log", "b/2027-01-01.log"}:         false,
+		{"app.1.log", "app.2.log"}:                       false,
+		{"2027-01-01.csv", "2027-01-02.csv"}:             false,
+	} {
+		if a, b := seriesOf(names[0]), seriesOf(names[1]); (a != "" && a == b) != want {
+			t.Errorf("%q are of %q and %q", names, a, b)
+		}
+	}
+}
