@@ -221,7 +221,8 @@ func TestFilesAreFollowedWhileTheSinkIsAsked(t *testing.T) {
 			elapse(2 * time.Second)
 		}
 		close(h.recalling)
-		want := strings.Fields("top one last plain new newer newest")
+		add(t, dir+"/a.log", "soon\n")
+		want := strings.Fields("top one last plain new newer newest soon")
 		h.has(want...)
 		h.arrivedInOrder(want...)
 	})

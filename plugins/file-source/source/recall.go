@@ -78,7 +78,7 @@ func (s *scanner) ask(ctx context.Context, heads []string) (found []sdk.Recalled
 
 func (s *scanner) lookUntil(ctx, over context.Context) {
 	s.asking = true
-	defer func() { s.asking = false }()
+	defer func(began time.Time) { s.asking, s.asked = false, time.Since(began) }(time.Now())
 	for s.idle(over); over.Err() == nil; s.idle(over) {
 		if !s.set.Follow {
 			continue

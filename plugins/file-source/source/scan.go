@@ -44,6 +44,8 @@ type scanner struct {
 	successions []succession
 	// asking: lineages wait for the sink, and are not in the table yet.
 	asking bool
+	// asked is how long this look has waited so, which is no reason to look less often.
+	asked time.Duration
 	// series are those that have archives.
 	series         map[string]*recentHeads
 	schemesChecked time.Time
@@ -100,10 +102,11 @@ func (r *reader) scan(ctx context.Context, mostPins int, readers *sync.WaitGroup
 func (s *scanner) keepLooking(ctx context.Context) error {
 	for {
 		began := time.Now()
+		s.asked = 0
 		if err := s.once(ctx); err != nil {
 			return err
 		}
-		took := time.Since(began)
+		took := time.Since(began) - s.asked
 		pause := pauseAfter(took, s.set.PollInterval)
 		switch {
 		case s.unfinished:

@@ -56,7 +56,7 @@ func turnOf(f *file) *turn {
 func (t *table) take(ctx context.Context, most int) (tn *turn, turnCtx context.Context, err error) {
 	err = t.await(ctx, func() bool {
 		i := t.due(most)
-		if i < 0 {
+		if i < 0 || ctx.Err() != nil { // an elder whose turn was cut short looks finished
 			return false
 		}
 		f := t.ready[i]
