@@ -10,12 +10,13 @@ import (
 	"strings"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 )
 
 // The driver sends parameters that it does not know to the server, and ignores their variables.
 // Those of libpq are taken out here.
 
-// unsupported are the values that ask for nothing, by parameter.
+// unsupported parameters are accepted with these values, which demand nothing.
 var unsupported = map[string][]string{
 	"gssencmode":         {"disable", "prefer"},
 	"load_balance_hosts": {"disable"},
@@ -40,17 +41,25 @@ func take(cfg *pgx.ConnConfig, key, variable string) string {
 	return cmp.Or(cfg.RuntimeParams[key], os.Getenv(variable))
 }
 
-// limitVersions never goes below Go's own minimum.
+// limitVersions never goes below Go's own minimum. It sets no limit where a refused
+// handshake would lead to no encryption at all.
 func limitVersions(cfg *pgx.ConnConfig) error {
 	least, okLeast := tlsVersions[strings.ToLower(take(cfg, "ssl_min_protocol_version", "PGSSLMINPROTOCOLVERSION"))]
 	most, okMost := tlsVersions[strings.ToLower(take(cfg, "ssl_max_protocol_version", "PGSSLMAXPROTOCOLVERSION"))]
 	if !okLeast || !okMost {
 		return errTLSVersion
 	}
+	if slices.ContainsFunc(cfg.Fallbacks, isPlainTCP) {
+		return nil
+	}
 	for _, c := range tlsConfigs(cfg) {
 		c.MinVersion, c.MaxVersion = max(least, tls.VersionTLS12), most
 	}
 	return nil
+}
+
+func isPlainTCP(f *pgconn.FallbackConfig) bool {
+	return f.TLSConfig == nil && !strings.HasPrefix(f.Host, "/")
 }
 
 // tlsConfigs are those of all hosts.

@@ -45,7 +45,8 @@ func TestLibpqsDemandsOnAServerAreEnforced(t *testing.T) {
 		"sslcrl=crl&sslmode=verify-ca": "revokes", "sslcrl=gone&sslmode=prefer": "",
 		"sslcrl=gone": "no such file", "sslcrl=ca": "no such list", "sslcrldir=home": "rehash",
 		"ssl_min_protocol_version=TLSv1.2": "", "PGSSLMINPROTOCOLVERSION=TLSv1.3": "protocol version", "ssl_max_protocol_version=1.3": "as TLSv1.2",
-		"gssencmode=disable&load_balance_hosts=disable": "", "gssencmode=require": "gssencmode is not supported",
+		"ssl_min_protocol_version=TLSv1.3&sslmode=prefer": "",
+		"gssencmode=disable&load_balance_hosts=disable":   "", "gssencmode=require": "gssencmode is not supported",
 		"PGREQUIREAUTH=scram-sha-256": "require_auth", "require_auth=scram": "must list methods",
 	} {
 		t.Run(setting, func(t *testing.T) {
@@ -67,10 +68,14 @@ func logIn(t *testing.T, text string) error {
 		return err
 	}
 	conn, err := d.Once(t.Context())
-	if err == nil {
-		Discard(conn)
+	if err != nil {
+		return err
 	}
-	return err
+	defer Discard(conn)
+	if _, encrypted := conn.PgConn().Conn().(*tls.Conn); !encrypted {
+		t.Error("the connection is not encrypted")
+	}
+	return nil
 }
 
 func TestAnEncodingThatIsSetAfterTheLoginIsOverruled(t *testing.T) {
