@@ -40,14 +40,14 @@ const commitTimeout = 30 * time.Second
 
 // commitReady commits what the gate has ready, one request at a time; what
 // becomes ready meanwhile goes into the next.
-func (cm *committer) commitReady(src *source) (sent bool) {
+func (cm *committer) commitReady(src *source) (sent []ackgate.Committable) {
 	if cm.busy || !src.isOpen() || time.Now().Before(cm.retry) {
-		return false
+		return nil
 	}
 	ready := cm.gate.Ready(nil)
 	if len(ready) == 0 {
 		cm.since = time.Time{}
-		return false
+		return nil
 	}
 	if cm.since.IsZero() {
 		cm.since = time.Now()
@@ -57,7 +57,7 @@ func (cm *committer) commitReady(src *source) (sent bool) {
 		errs := cm.commit(src.life, src.reader, ready)
 		cm.box.post(func() { cm.committed(ready, errs) })
 	})
-	return true
+	return ready
 }
 
 // commit tells a source's server how far everything is durable. It waits for

@@ -20,7 +20,9 @@ func (p *Pipeline) commitIfDue() {
 	if time.Now().Before(p.nextCommit) && !p.awaitsCommit() {
 		return
 	}
-	if p.commits.commitReady(p.in.current()) && p.pacesCommits() {
+	sent := p.commits.commitReady(p.in.current())
+	p.assigned.noteSent(sent)
+	if len(sent) > 0 && p.pacesCommits() {
 		p.nextCommit = time.Now().Add(commitInterval)
 		time.AfterFunc(commitInterval, p.box.nudge)
 	}

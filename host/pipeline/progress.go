@@ -16,6 +16,14 @@ func (a *assignments) noteDurable(o *sdk.Outcome) {
 	}
 }
 
+func (a *assignments) noteSent(commits []ackgate.Committable) {
+	for _, c := range commits {
+		if st := a.byRun[c.Run()]; st != nil {
+			st.sent = c
+		}
+	}
+}
+
 // noteCommit records what the source's server now holds, even if the run has ended:
 // the stream may have been assigned again with an older position.
 func (a *assignments) noteCommit(c ackgate.Committable) {

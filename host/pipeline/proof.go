@@ -8,6 +8,26 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
+// proof is a choice of positions by which to show that the source owns a stream.
+type proof struct{ known, sent ackgate.Committable }
+
+// choose prefers a commit that was not answered, which the server may have stored, so as
+// not to set it back. But it must not lead a sink that has lost records since.
+func (s *starter) choose(ctx context.Context, p proof) (ackgate.Committable, error) {
+	name := p.known.Stream()
+	if p.sent.Stream() != name || p.sent.Next() <= p.known.Next() {
+		return p.known, nil
+	}
+	if s.store == nil {
+		return p.sent, nil
+	}
+	sets, err := s.rawCoverage(ctx, []sdk.Stream{name})
+	if err != nil || sets[name] == nil || sets[name].FirstHole() < p.sent.Next() {
+		return p.known, err
+	}
+	return p.sent, nil
+}
+
 // proof returns, on the loop, a position that is safe to commit as proof of
 // ownership: the last one committed or, before the first run, the first hole in
 // the sink's coverage.
@@ -28,16 +48,21 @@ func (s *starter) proof(st *stream) (ackgate.Committable, bool) {
 }
 
 // proveOwnership commits the proofs, which a server accepts only from the owner.
-func (s *starter) proveOwnership(ctx context.Context) error {
+func (s *starter) proveOwnership(ctx context.Context) (err error) {
 	if len(s.proofs) == 0 {
 		return nil
 	}
-	for _, err := range s.owner.commits.commit(ctx, s.src.reader, s.proofs) {
+	proofs := make([]ackgate.Committable, len(s.proofs))
+	for i, p := range s.proofs {
+		if proofs[i], err = s.choose(ctx, p); err != nil {
+			return err
+		}
+	}
+	for _, err := range s.owner.commits.commit(ctx, s.src.reader, proofs) {
 		if err != nil {
 			return fmt.Errorf("prove that the source still owns its streams: %w", sourceError{err})
 		}
 	}
-	proofs := s.proofs
 	s.box.post(func() {
 		for _, c := range proofs {
 			s.owner.noteCommit(c)

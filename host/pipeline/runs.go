@@ -48,7 +48,7 @@ func (a *assignments) beginRun(st *stream, name sdk.Stream, position int64, epoc
 	}
 	a.rekey(st, name)
 	a.byRun[st.run] = st
-	st.proof, st.hasProof = c, true
+	st.proof, st.sent, st.hasProof = c, c, true
 	st.held = coverage.Set{}
 	st.held.AddHeld(coverage.Interval{Next: position})
 	a.runStarted(st)

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/twg-io/twg/host/ackgate"
 	"github.com/twg-io/twg/host/offsetstore"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
@@ -31,7 +30,7 @@ type starter struct {
 	// proving is set after a fence: before acquiring again, the source must show
 	// that it still owns the streams by committing proofs.
 	proving bool
-	proofs  []ackgate.Committable
+	proofs  []proof
 	fences  []time.Time
 
 	// What the steps have found out.
@@ -170,7 +169,7 @@ func (s *starter) refresh(ctx context.Context) bool {
 			s.assigned, s.ownCommits, s.gaps = append(s.assigned, st.assignment), append(s.ownCommits, st.ownCommit()), append(s.gaps, st.gap)
 			s.keys, s.successors, s.strays = append(s.keys, st.key), append(s.successors, st.successor), append(s.strays, st.strays...)
 			if c, ok := s.proof(st); ok {
-				s.proofs = append(s.proofs, c)
+				s.proofs = append(s.proofs, proof{c, st.sent.ForRun(c.Run())})
 			}
 		}
 		close(reply)

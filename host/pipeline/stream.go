@@ -36,8 +36,9 @@ type stream struct {
 	shelved     bool // revoked in good order by a source that gives it to no other host
 
 	// base is the latest committed position. proof is one that can safely be
-	// committed to show that the source still owns the stream.
-	base, proof       ackgate.Committable
+	// committed to show that the source still owns the stream. sent is the
+	// latest run's last commit, whether or not it was answered.
+	base, proof, sent ackgate.Committable
 	hasBase, hasProof bool
 
 	gap       *sdk.Gap
