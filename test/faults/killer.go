@@ -31,6 +31,7 @@ type killer struct {
 	hosts   *hosts
 	ctl     *control.Server
 	watch   *watcher
+	joins   *joins
 	rng     *rand.Rand
 	tally   *tally
 	problem func(kind, format string, args ...any)
@@ -140,7 +141,7 @@ func (k *killer) killRole(r schedule.Role) {
 
 // killHost kills a host and sees to it that its plugins follow.
 func (k *killer) killHost(h *hostProcess) {
-	left := k.ctl.Live(func(p control.Process) bool { return p.Parent == h.pid })
+	left := k.pluginsOf(h)
 	h.kill()
 	k.orphans.Go(func() {
 		deadline := time.Now().Add(orphanWithin)

@@ -15,7 +15,7 @@ import (
 // (which it returns) and when a mutant is caught.
 func (r *run) killAll(ctx context.Context, kills []schedule.Kill) (stalled error) {
 	k := &killer{
-		hosts: r.hosts, ctl: r.ctl, watch: r.watch, tally: r.tally, problem: r.problem,
+		hosts: r.hosts, ctl: r.ctl, watch: r.watch, joins: &r.joins, tally: r.tally, problem: r.problem,
 		services: map[schedule.Role]service{}, place: rand.New(rand.NewPCG(r.opt.seed, 3)),
 		rng: rand.New(rand.NewPCG(r.opt.seed, 2)), named: r.opt.named(), database: r.db, typed: r.opt.typedGates(),
 	}
@@ -98,7 +98,7 @@ const rivalEvery = 5
 
 // sleeper puts host n of those to sleep that are. Over a database every other
 // one is caught in the middle of a COPY. A flaw shows best where the sleeper
-// wakes early.
+// wakes early. Where members rebalance, a second one falls asleep as they do.
 func (r *run) sleeper(ctx context.Context, k *killer, n int) error {
 	r.tally.zombies++
 	gracefully := n%2 == 1
@@ -116,7 +116,11 @@ func (r *run) sleeper(ctx context.Context, k *killer, n int) error {
 		gracefully = n%4 == 1
 		k.wakeEarly = !gracefully
 	}
-	return k.zombie(ctx, gracefully)
+	if err := k.zombie(ctx, gracefully, false); err != nil || !r.opt.rebalances() {
+		return err
+	}
+	r.tally.zombies++
+	return k.zombie(ctx, gracefully, true)
 }
 
 // caughtSoFar reports whether the watcher has seen a mutant's flaw already.

@@ -156,3 +156,6 @@ func (o options) points() []schedule.Point {
 
 // rawFirst: several sinks, of which one gates, and hosts that recover.
 func (o options) rawFirst() bool { return o.topology == "raw-first" || o.topology == "lanes" }
+
+// rebalances reports whether several hosts share out the partitions among themselves.
+func (o options) rebalances() bool { return o.hosts > 1 && o.protocol == "classic" && !o.named() }

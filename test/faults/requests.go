@@ -15,7 +15,7 @@ const (
 )
 
 // shownRequests are the kinds of request that the run looks at.
-var shownRequests = []int16{int16(kmsg.OffsetCommit), int16(kmsg.Fetch)}
+var shownRequests = []int16{int16(kmsg.OffsetCommit), int16(kmsg.Fetch), int16(kmsg.JoinGroup)}
 
 // shown takes a request that the broker does not have yet: everything below a
 // position that it would commit, or begins to read at, must be durable.
@@ -29,6 +29,8 @@ func (r *run) shown(q tap.Request) {
 				r.watch.relied(ctx, whyCommit, p.Partition, p.Offset)
 			}
 		}
+	case *kmsg.JoinGroupRequest:
+		r.joins.pass(q)
 	case *kmsg.FetchRequest:
 		for p, at := range r.starts.fetched(q, body) {
 			r.watch.relied(ctx, whyStart, p, at)

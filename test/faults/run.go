@@ -27,6 +27,7 @@ type run struct {
 	broker broker
 	tap    *tap.Tap
 	starts *starts
+	joins  joins
 	db     *database    // nil: the sink writes files
 	fake   *fakeZerobus // nil: the sink is another
 	ctl    *control.Server

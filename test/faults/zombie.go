@@ -15,18 +15,25 @@ const besideFor = 2 * time.Second
 // zombie puts a host and its plugins to sleep, lets a second host take over,
 // wakes the first, which believes that it still owns its streams, and ends it
 // (with SIGKILL or, gracefully, SIGTERM) after the two have run side by side.
-// From then on the second is the host of the run.
-func (k *killer) zombie(ctx context.Context, gracefully bool) error {
+// From then on the second is the host of the run. One that has fallen asleep
+// inRebalance wakes after the second was killed, and beside a third.
+func (k *killer) zombie(ctx context.Context, gracefully, inRebalance bool) error {
 	if err := k.owns(ctx); err != nil {
 		return err
 	}
 	old := k.hosts.now()
-	plugins := k.ctl.Live(func(p control.Process) bool { return p.Parent == old.pid })
+	if inRebalance {
+		if err := k.startRebalance(ctx, old); err != nil {
+			k.joins.release()
+			return err
+		}
+	}
+	plugins := k.pluginsOf(old)
 	k.hosts.note("process %d goes to sleep", old.pid)
 	old.signal(syscall.SIGSTOP)
 	signalAll(plugins, syscall.SIGSTOP)
 	at, err := k.watch.lastWritten(ctx)
-	if err == nil {
+	if err == nil && !inRebalance {
 		err = k.hosts.start()
 	}
 	successor := control.Process{}
@@ -37,7 +44,12 @@ func (k *killer) zombie(ctx context.Context, gracefully bool) error {
 	default:
 		err = k.progress(ctx, at, "a second host took over")
 	}
+	if err == nil && inRebalance { // the sleeper is to get its own partitions back
+		k.killHost(k.hosts.now())
+		err = k.revive()
+	}
 	k.hosts.note("process %d wakes", old.pid)
+	k.joins.release()
 	signalAll(plugins, syscall.SIGCONT)
 	old.signal(syscall.SIGCONT)
 	if successor.PID > 0 {

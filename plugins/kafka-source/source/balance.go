@@ -30,28 +30,33 @@ func (s *Settings) balancing(g groupCallbacks) []kgo.Opt {
 	}
 	var list []kgo.GroupBalancer
 	for _, name := range s.Balancers {
-		list = append(list, sharedOut{balancers[name](), g.shared})
+		list = append(list, sharedOut{balancers[name](), g})
 	}
 	if list == nil {
-		list = append(list, kgo.CooperativeStickyBalancer())
+		list = append(list, sharedOut{kgo.CooperativeStickyBalancer(), g})
 	}
 	return []kgo.Opt{kgo.Balancers(list...)}
 }
 
-// sharedOut tells how an eager balancer has shared out the partitions, as soon
-// as the member is told so. Usually it has given up all of its partitions by
+// sharedOut tells when the member joins, and how the partitions were shared out as soon
+// as it is told so. With an eager balancer it has usually given up all of its own by
 // then. But a member that goes over from the cooperative way with a group that
 // gets an eager member has not: what others have now is lost to it.
 type sharedOut struct {
 	kgo.GroupBalancer
-	shared func(mine map[string][]int32)
+	group groupCallbacks
+}
+
+// JoinGroupMetadata implements kgo.GroupBalancer.
+func (b sharedOut) JoinGroupMetadata(topics []string, current map[string][]int32, generation int32) []byte {
+	return b.GroupBalancer.JoinGroupMetadata(topics, b.group.joining(current), generation)
 }
 
 // ParseSyncAssignment implements kgo.GroupBalancer.
 func (b sharedOut) ParseSyncAssignment(assignment []byte) (map[string][]int32, error) {
 	mine, err := b.GroupBalancer.ParseSyncAssignment(assignment)
-	if err == nil && !b.IsCooperative() {
-		b.shared(mine)
+	if err == nil {
+		b.group.shared(mine, !b.IsCooperative())
 	}
 	return mine, err
 }

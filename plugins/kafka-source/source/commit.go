@@ -178,8 +178,8 @@ func (r *reader) commitFailed(s sdk.Stream, err error) (retry bool, _ error) {
 	p := partition{s.Topic, s.Partition}
 	switch {
 	case errors.Is(err, kerr.UnknownMemberID), errors.Is(err, kerr.FencedMemberEpoch):
-		// This member is not in the group. It may join again and keep the stream
-		// without losing it in between, so this is no fence.
+		// This member is not in the group. The host hears that the stream is lost
+		// once the client has noticed, so this need be no fence.
 	case errors.Is(err, kerr.UnknownTopicID), errors.Is(err, kerr.UnknownTopicOrPartition):
 		// The topic is another one, and the runs are about to be lost; or the
 		// coordinator has not heard of it yet, and this member still owns it: a

@@ -2,7 +2,6 @@ package source
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -14,38 +13,55 @@ import (
 // changes, one at a time. It joins no new generation before they return.
 type groupCallbacks struct {
 	assigned, revoked, lost func(context.Context, *kgo.Client, map[string][]int32)
-	// shared comes before the others when partitions were shared out eagerly.
-	shared func(mine map[string][]int32)
+	// joining comes before each request to join a classic group, and returns the partitions to claim.
+	joining func(current map[string][]int32) map[string][]int32
+	// shared comes before the others when a classic group has shared out its partitions.
+	shared func(mine map[string][]int32, eagerly bool)
 	// admitted: the group has let this member join and read its offsets.
 	admitted func()
 }
 
 func (r *reader) groupCallbacks(ctx context.Context) groupCallbacks {
-	admitted := func() { r.waits.end(groupRefuses) }
+	var evicted eviction
 	return groupCallbacks{
-		admitted: admitted,
-		assigned: func(_ context.Context, _ *kgo.Client, parts map[string][]int32) {
-			r.joined.Store(true)
-			if len(parts) == 0 {
-				admitted() // there are no offsets to read
-				return
+		admitted: r.admitted,
+		assigned: func(_ context.Context, _ *kgo.Client, parts map[string][]int32) { r.gained(evicted.added(parts)) },
+		revoked:  func(_ context.Context, _ *kgo.Client, parts map[string][]int32) { r.revoked(ctx, evicted.owned(parts)) },
+		lost:     func(_ context.Context, _ *kgo.Client, parts map[string][]int32) { r.lostMembership(ctx, parts) },
+		joining: func(current map[string][]int32) map[string][]int32 {
+			if parts := r.orphaned(); len(parts) > 0 {
+				evicted.pending = true
+				r.lostMembership(ctx, parts)
 			}
-			r.table.assign(parts)
-			r.others.join()
-			r.wantAnnouncement()
-			wake(r.othersWanted)
+			return evicted.owned(current)
 		},
-		revoked: func(_ context.Context, _ *kgo.Client, parts map[string][]int32) { r.revoked(ctx, parts) },
-		lost: func(_ context.Context, _ *kgo.Client, parts map[string][]int32) {
-			r.joined.Store(false)
-			r.givingUp(ctx, parts)
-			r.lost(parts, "the group membership was lost, joining again")
-			r.givenUp(ctx, parts)
-		},
-		shared: func(mine map[string][]int32) {
-			r.lost(r.table.others(mine), "the group shares out its partitions eagerly now, and others have some of them")
+		shared: func(mine map[string][]int32, eagerly bool) {
+			if evicted.mine = mine; eagerly {
+				r.lost(r.table.others(mine), "the group shares out its partitions eagerly now, and others have some of them")
+			}
 		},
 	}
+}
+
+func (r *reader) admitted() { r.waits.end(groupRefuses) }
+
+func (r *reader) gained(parts map[string][]int32) {
+	r.joined.Store(true)
+	if len(parts) == 0 {
+		r.admitted() // there are no offsets to read
+		return
+	}
+	r.table.assign(parts)
+	r.others.join()
+	r.wantAnnouncement()
+	wake(r.othersWanted)
+}
+
+func (r *reader) lostMembership(ctx context.Context, parts map[string][]int32) {
+	r.joined.Store(false)
+	r.givingUp(ctx, parts)
+	r.lost(parts, "the group membership was lost, joining again")
+	r.givenUp(ctx, parts)
 }
 
 // revoked gives the host time to make durable and commit what is in flight,
@@ -109,75 +125,4 @@ func (r *reader) tellLost(gone removal) {
 		r.events.Lost(gone.runs)
 	}
 	sdk.Withdraw(r.events, gone.streams)
-}
-
-const announceRetry = 500 * time.Millisecond
-
-// announce tells the host about new assignments, with what the group has
-// committed. It tries again until that is known.
-func (r *reader) announce(ctx context.Context) {
-	reading := attempt{subject{kind: "offsets"}, "read the topics and their committed offsets", func() bool { return len(r.table.unannounced()) > 0 }}
-	for {
-		var retry <-chan time.Time
-		if parts := r.table.unannounced(); len(parts) > 0 {
-			if err := r.announceThese(ctx, parts); err == nil {
-				r.waits.end(reading.subject)
-			} else if ctx.Err() == nil {
-				r.retryOrHalt(reading, err)
-				retry = time.After(announceRetry)
-			}
-			r.tellTopicsAgain() // the host has them now
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-r.announceWanted:
-		case <-retry:
-		}
-	}
-}
-
-// announceThese announces those of parts that exist. watchMetadata looks out
-// for the others.
-func (r *reader) announceThese(ctx context.Context, parts []partition) error {
-	missing, err := r.refreshNow(ctx)
-	if err != nil {
-		return err
-	}
-	r.survey(missing)
-	// What appears while the offsets are read would seem to have none.
-	parts = slices.DeleteFunc(parts, func(p partition) bool { return !r.hasPartition(p) })
-	held, err := r.held(ctx)
-	if err != nil {
-		return err
-	}
-	r.announcing.Lock()
-	defer r.announcing.Unlock()
-	var list []sdk.Assignment
-	for _, p := range parts {
-		id, topicID, count, ok := r.cluster.identify(p)
-		if !ok || !r.cluster.has(p) {
-			continue
-		}
-		parts := r.partsAtFirst(id, held, count)
-		if r.table.announce(p, id, topicID, parts) {
-			list = append(list, r.assignment(p, id, held, parts))
-		}
-	}
-	if len(list) == 0 {
-		return nil
-	}
-	r.hasAnnounced = true
-	return r.events.Assigned(ctx, list)
-}
-
-// held is what the group has committed; nothing where there is no group.
-func (r *reader) held(ctx context.Context) (committedOffsets, error) {
-	if r.set.storeManaged() {
-		return nil, nil
-	}
-	topics := r.cluster.current()
-	held, err := fetchCommitted(ctx, r.client, r.set.Group, topics)
-	r.adopt(held, topics)
-	return held, err
 }

@@ -44,23 +44,38 @@ func TestRealStartDuringRevoke(t *testing.T) {
 	}
 }
 
-// A member that learns of its eviction while it joins keeps its partitions, and they
-// are not announced again. A host that was told "fenced" would never start them.
-func TestRealEvictedMemberKeepsItsStream(t *testing.T) {
+// A member may learn of its eviction only as it joins, and then get the same partition.
+func TestRealEvictedMemberGoesOnWhereAnotherStopped(t *testing.T) {
 	t.Parallel()
-	b, topic, h := realBroker(t), name(t), newHost(t)
-	b.create(1, topic, nil)
-	set := b.member("classic", topic)
-	set.SessionTimeout, set.Heartbeat, h.start = 5*time.Minute, time.Minute, false
-	h.open(set).until("a stream", func() bool { return len(h.assigned) == 1 })
-	r, proof := h.reader.(*reader), []sdk.Mark{{Stream: h.assigned[0].Stream, Run: newRun()}}
+	for kind, instance := range map[string]string{"dynamic": "", "static": "one"} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			b, topic, h := realBroker(t), name(t), newHost(t)
+			b.create(1, topic, nil)
+			b.fill(topic, 0, 0, 10)
+			set := b.member("classic", topic)
+			set.SessionTimeout, set.Heartbeat, set.InstanceID, h.start, h.commit = 5*time.Minute, time.Minute, instance, false, false
+			h.open(set).until("a stream", func() bool { return len(h.assigned) == 1 })
+			r, old := h.reader.(*reader), sdk.Mark{Stream: h.assigned[0].Stream, Run: newRun(), Next: 3}
+			if err := h.startAt(old.Stream, old.Run, 0); err != nil {
+				t.Fatal(err)
+			}
+			r.client.ForceRebalance() // an ordinary one costs nothing
+			b.poll("the next generation", func() bool { _, n := r.client.GroupMetadata(); return n > 1 })
+			b.poll("a commit", func() bool { return r.Commit(t.Context(), []sdk.Mark{old}) == nil })
 
-	evict(t, r)
-	if errs := r.Commit(t.Context(), proof); errs == nil || sdk.KindOf(errs[0]) != sdk.KindRetryable {
-		t.Fatalf("the commit of an evicted member: %v, want it retryable", errs)
+			evict(t, r)
+			b.commitAs(set.Group, topic, 8, "")
+			r.client.ForceRebalance()
+			h.until("the stream, at the other's position", func() bool {
+				return slices.Equal(h.lost, []uint64{old.Run}) && len(h.assigned) == 2 && h.assigned[1].Committed == 8
+			})
+			old.Next = 5
+			if errs := r.Commit(t.Context(), []sdk.Mark{old}); errs == nil || sdk.KindOf(errs[0]) != sdk.KindFenced {
+				t.Errorf("a commit from before the eviction: %v, want it fenced", errs)
+			}
+		})
 	}
-	r.client.ForceRebalance()
-	b.poll("a commit", func() bool { return r.Commit(t.Context(), proof) == nil })
 }
 
 func evict(t *testing.T, r *reader) {
