@@ -16,7 +16,7 @@ var types = map[string]string{
 	"position": "bigint", "timestamp_ms": "bigint", "key": "bytea", "value": "bytea", "headers": "bytea[]",
 }
 
-const columnsSQL = `select attname::text, format_type(atttypid, null), attnotnull and not atthasdef and attidentity = '' and attgenerated = ''
+const columnsSQL = `select attname::text, format_type(atttypid, null), attnotnull and not atthasdef and attidentity = '' and attgenerated = '', attgenerated <> ''
 	from pg_attribute where attrelid = $1 and attnum > 0 and not attisdropped`
 
 // CheckColumns tells a table that has stopped taking any row from one that refuses some.
@@ -42,8 +42,8 @@ func (t *Table) checkDomains(ctx context.Context, conn *pgx.Conn) error {
 
 func checkColumns(rows pgx.Rows) error {
 	type column struct {
-		Name, Type string
-		Must       bool
+		Name, Type      string
+		Must, Generated bool
 	}
 	have, err := pgx.CollectRows(rows, pgx.RowToStructByPos[column])
 	if err != nil {
@@ -57,6 +57,8 @@ func checkColumns(rows pgx.Rows) error {
 		switch {
 		case ours && c.Type != want:
 			problems = append(problems, fmt.Sprintf("column %q is %s, not %s", c.Name, c.Type, want))
+		case ours && c.Generated:
+			problems = append(problems, fmt.Sprintf("column %q is generated, but twg must write it (drop its expression)", c.Name))
 		case !ours && c.Must:
 			problems = append(problems, fmt.Sprintf("column %q is not null, has no default, and is none of the raw columns", c.Name))
 		}

@@ -110,6 +110,7 @@ func TestRefusedTables(t *testing.T) {
 		"deferrable key":     {"create table raw (" + fmt.Sprintf(columns, " primary key deferrable") + ")", "", "no primary key"},
 		"key of more":        {"create table raw (" + fmt.Sprintf(columns, "") + ", primary key (_twg_record_id, topic))", "", "no primary key"},
 		"wrong type":         {"create table raw (" + strings.Replace(fmt.Sprintf(columns, " primary key"), "value bytea", "value jsonb", 1) + ")", "", `column "value" is jsonb, not bytea`},
+		"generated column":   {"create table raw (" + strings.Replace(fmt.Sprintf(columns, " primary key"), "key bytea", "key bytea generated always as (value) stored", 1) + ")", "", `column "key" is generated`},
 		"missing column":     {"create table raw (_twg_record_id uuid primary key)", "", `column "headers" bytea[] is missing`},
 		"column of theirs":   {"create table raw (" + fmt.Sprintf(columns, " primary key") + ", note text not null)", "", `column "note" is not null`},
 		"a view":             {"create view raw as select 1", "", "not a table"},

@@ -37,6 +37,7 @@ func TestTypedAdviceMendsATableThatDoesNotFit(t *testing.T) {
 		"is no type for bigint":  "create table $T (id bigint primary key, _twg_position numeric)",
 		"is not in the contract": "create table $T (id bigint primary key, more text not null)",
 		"needs a unique index":   "create table $T (id bigint, amount bigint, unique (id, amount), unique (amount) include (id))",
+		"is an identity":         "create table $T (id bigint primary key, amount bigint generated always as identity)",
 		"is generated":           "create table $T (id bigint primary key generated always as (1) stored)",
 	} {
 		r.sub(words, func(r *typedRig) {

@@ -35,6 +35,7 @@ type column struct {
 	name, declared                 string
 	typ                            copyvalue.Type
 	notNull, hasDefault, generated bool
+	alwaysIdentity                 bool // it can be inserted, but not updated
 	// folded says that its collation or operator can take different texts for equal.
 	folded bool
 	// collate is the clause of a key whose index has another collation.
@@ -59,7 +60,7 @@ const signatureSQL = `encode(sha256(textsend(concat_ws(' ', c.oid, c.relpersiste
 	(select array_agg((tgfoid, tgtype, tgconstraint) order by oid) from pg_trigger where tgrelid = c.oid),
 	(select array_agg(objid order by objid) from pg_depend
 		where refclassid = 'pg_class'::regclass and refobjid = c.oid and refobjsubid > 0 and classid = 'pg_constraint'::regclass),
-	(select array_agg((attname, atttypid, atttypmod, attcollation, attnotnull, atthasdef, attgenerated) order by attnum)
+	(select array_agg((attname, atttypid, atttypmod, attcollation, attnotnull, atthasdef, attgenerated, attidentity) order by attnum)
 		from pg_attribute where attrelid = c.oid and attnum > 0)))), 'hex')`
 
 // unsafePartitionSQL finds an unlogged or foreign one. It does without pg_partition_tree, which would lock every partition.
@@ -121,7 +122,7 @@ const columnsSQL = `with recursive walk (attnum, depth, type, modifier) as (
 		select attnum, depth + (typtype <> 'd')::integer, case typtype when 'd' then typbasetype else typelem end, greatest(modifier, typtypmod)
 		from walk join pg_type t on t.oid = type where typtype = 'd' or typcategory = 'A' and depth = 0)
 	select depth > 0, attname::text, format_type(atttypid, atttypmod), attnotnull,
-		` + rawtable.HasDefaultSQL + `, attgenerated <> '',
+		` + rawtable.HasDefaultSQL + `, attgenerated <> '', attidentity = 'a',
 		coalesce((select not collisdeterministic from pg_collation where oid = attcollation), false),
 		type, format_type(type, -1), modifier, typcategory::text, typelem
 	from walk join pg_type t on t.oid = type join pg_attribute using (attnum)
@@ -130,7 +131,7 @@ const columnsSQL = `with recursive walk (attnum, depth, type, modifier) as (
 func (r *relation) readColumns(rows pgx.Rows) error {
 	var c column
 	var isElem bool
-	_, err := pgx.ForEachRow(rows, []any{&isElem, &c.name, &c.declared, &c.notNull, &c.hasDefault, &c.generated, &c.folded,
+	_, err := pgx.ForEachRow(rows, []any{&isElem, &c.name, &c.declared, &c.notNull, &c.hasDefault, &c.generated, &c.alwaysIdentity, &c.folded,
 		&c.typ.OID, &c.typ.Name, &c.typ.Modifier, &c.typ.Category, &c.typ.ElemOID}, func() error {
 		if isElem {
 			r.columns[len(r.columns)-1].typ.Elem = new(c.typ)
