@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 )
@@ -17,6 +18,8 @@ type hosts struct {
 	log               *os.File
 	dsn               string   // the sink's database, if it has one
 	roles             []string // of the places, where they differ
+
+	lastNote atomic.Value
 
 	mu     sync.Mutex
 	places []*hostProcess // the process that was started last in each
@@ -117,5 +120,12 @@ func (h *hosts) killAll() {
 
 // note writes into the host's log what the harness does.
 func (h *hosts) note(format string, args ...any) {
-	fmt.Fprintf(h.log, "--- faults %s: "+format+"\n", append([]any{time.Now().Format("15:04:05.000")}, args...)...)
+	line := timeOfDay() + ": " + fmt.Sprintf(format, args...)
+	h.lastNote.Store(line)
+	fmt.Fprintln(h.log, "--- faults", line)
 }
+
+// moment says the time and the last note, for a report that is read without the log.
+func (h *hosts) moment() string { return fmt.Sprintf("%s (%v)", timeOfDay(), h.lastNote.Load()) }
+
+func timeOfDay() string { return time.Now().Format("15:04:05.000") }

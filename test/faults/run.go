@@ -121,6 +121,7 @@ func (r *run) all(ctx context.Context, bin string, kills []schedule.Kill) (*verd
 		return nil, err
 	}
 	defer r.hosts.killAll()
+	r.watch.when = r.hosts.moment
 
 	background, stop := context.WithCancel(ctx)
 	var wg sync.WaitGroup

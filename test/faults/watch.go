@@ -30,6 +30,7 @@ type watcher struct {
 	table *tableWatch // instead of dir, where the sink writes into a table
 	log   *logWatch   // set if dir holds the log of a fake Zerobus server
 	begun time.Time
+	when  func() string // for findings
 
 	mu         sync.Mutex
 	committed  map[int32]int64
@@ -45,7 +46,7 @@ type watcher struct {
 
 func newWatcher(group, dir string) *watcher {
 	return &watcher{
-		group: group, dir: dir, begun: time.Now(),
+		group: group, dir: dir, begun: time.Now(), when: timeOfDay,
 		committed: map[int32]int64{}, seen: verify.FirstSeen{}, moved: make(chan struct{}),
 		incomplete: verify.Findings{Kind: "incomplete visible file"}, rewound: verify.Findings{Kind: "commit went back"},
 	}
@@ -167,7 +168,7 @@ func (w *watcher) note(s verify.Sample) {
 	changed := false
 	for p, next := range s.Committed {
 		if old := w.committed[p]; next < old {
-			w.rewound.Add("partition %d from %d to %d", p, old, next)
+			w.rewound.Add("partition %d from %d to %d at %s", p, old, next, w.when())
 		}
 		changed = changed || w.committed[p] != next
 		w.committed[p] = next
