@@ -124,6 +124,8 @@ type Mark struct {
 	Stream Stream
 	Run    uint64
 	Next   int64
+	// Tenure is that of the Assignment which the host acts on; 0 from an older host.
+	Tenure uint64
 }
 
 // Assignment is a stream that this source may read now.
@@ -146,6 +148,9 @@ type Assignment struct {
 	// topic's partitions. A stream begins at its earliest record instead if the host finds
 	// that it came later. If Cohort is empty, Initial always applies.
 	Cohort string
+	// Tenure, if not 0, tells this assignment from earlier ones of the stream. It comes
+	// back in each Mark, so that the source can refuse one from before it lost the stream.
+	Tenure uint64
 }
 
 // Events is what a source tells the host. All methods may be called from any

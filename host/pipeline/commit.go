@@ -38,16 +38,22 @@ func newCommitter(e *env, gate *ackgate.Gate, onCommitted func(ackgate.Committab
 
 const commitTimeout = 30 * time.Second
 
+// request is a position, and the assignment under which it is to be committed.
+type request struct {
+	ackgate.Committable
+	tenure uint64
+}
+
 // commitReady commits what the gate has ready, one request at a time; what
 // becomes ready meanwhile goes into the next.
-func (cm *committer) commitReady(src *source) (sent []ackgate.Committable) {
+func (cm *committer) commitReady(src *source, sending func([]ackgate.Committable) []request) (sent bool) {
 	if cm.busy || !src.isOpen() || time.Now().Before(cm.retry) {
-		return nil
+		return false
 	}
-	ready := cm.gate.Ready(nil)
+	ready := sending(cm.gate.Ready(nil))
 	if len(ready) == 0 {
 		cm.since = time.Time{}
-		return nil
+		return false
 	}
 	if cm.since.IsZero() {
 		cm.since = time.Now()
@@ -57,12 +63,12 @@ func (cm *committer) commitReady(src *source) (sent []ackgate.Committable) {
 		errs := cm.commit(src.life, src.reader, ready)
 		cm.box.post(func() { cm.committed(ready, errs) })
 	})
-	return ready
+	return true
 }
 
 // commit tells a source's server how far everything is durable. It waits for
 // its turn: a start may have a position of its own to commit.
-func (cm *committer) commit(ctx context.Context, r sdk.Reader, ready []ackgate.Committable) []error {
+func (cm *committer) commit(ctx context.Context, r sdk.Reader, ready []request) []error {
 	ctx, cancel := context.WithTimeout(ctx, commitTimeout)
 	defer cancel()
 	select {
@@ -74,6 +80,7 @@ func (cm *committer) commit(ctx context.Context, r sdk.Reader, ready []ackgate.C
 	marks := make([]sdk.Mark, len(ready))
 	for i, c := range ready {
 		marks[i] = c.Mark()
+		marks[i].Tenure = c.tenure
 	}
 	faultpoint.Hit("commit")
 	return r.Commit(ctx, marks)
@@ -81,7 +88,7 @@ func (cm *committer) commit(ctx context.Context, r sdk.Reader, ready []ackgate.C
 
 // committed handles the source's answer. Failed positions are retried after a
 // backoff; if a stream has moved, Revoking, Lost or the source's end will say so.
-func (cm *committer) committed(ready []ackgate.Committable, errs []error) {
+func (cm *committer) committed(ready []request, errs []error) {
 	cm.busy = false
 	failed := cm.noteCommitted(ready, errs)
 	cm.stats.add(failed)
@@ -99,17 +106,17 @@ func (cm *committer) committed(ready []ackgate.Committable, errs []error) {
 
 // noteCommitted tells the gate what became of each position and returns an
 // error, a fatal one if there is one.
-func (cm *committer) noteCommitted(ready []ackgate.Committable, errs []error) (failed error) {
+func (cm *committer) noteCommitted(ready []request, errs []error) (failed error) {
 	for i, c := range ready {
 		if errs != nil && errs[i] != nil {
-			cm.gate.Failed(c)
+			cm.gate.Failed(c.Committable)
 			if sdk.KindOf(failed) != sdk.KindFatal {
 				failed = errs[i]
 			}
 			continue
 		}
-		cm.gate.Committed(c)
-		cm.onCommitted(c)
+		cm.gate.Committed(c.Committable)
+		cm.onCommitted(c.Committable)
 	}
 	return failed
 }

@@ -20,9 +20,7 @@ func (p *Pipeline) commitIfDue() {
 	if time.Now().Before(p.nextCommit) && !p.awaitsCommit() {
 		return
 	}
-	sent := p.commits.commitReady(p.in.current())
-	p.assigned.noteSent(sent)
-	if len(sent) > 0 && p.pacesCommits() {
+	if p.commits.commitReady(p.in.current(), p.assigned.sending) && p.pacesCommits() {
 		p.nextCommit = time.Now().Add(commitInterval)
 		time.AfterFunc(commitInterval, p.box.nudge)
 	}

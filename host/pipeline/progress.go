@@ -16,12 +16,14 @@ func (a *assignments) noteDurable(o *sdk.Outcome) {
 	}
 }
 
-func (a *assignments) noteSent(commits []ackgate.Committable) {
-	for _, c := range commits {
-		if st := a.byRun[c.Run()]; st != nil {
-			st.sent = c
-		}
+// sending notes positions of running streams as they go to the source.
+func (a *assignments) sending(ready []ackgate.Committable) []request {
+	requests := make([]request, len(ready))
+	for i, c := range ready {
+		st := a.byRun[c.Run()]
+		st.sent, requests[i] = c, request{c, st.assignment.Tenure}
 	}
+	return requests
 }
 
 // noteCommit records what the source's server now holds, even if the run has ended:

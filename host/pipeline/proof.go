@@ -9,7 +9,10 @@ import (
 )
 
 // proof is a choice of positions by which to show that the source owns a stream.
-type proof struct{ known, sent ackgate.Committable }
+type proof struct {
+	known, sent ackgate.Committable
+	tenure      uint64
+}
 
 // choose prefers a commit that was not answered, which the server may have stored, so as
 // not to set it back. But it must not lead a sink that has lost records since.
@@ -48,15 +51,17 @@ func (s *starter) proof(st *stream) (ackgate.Committable, bool) {
 }
 
 // proveOwnership commits the proofs, which a server accepts only from the owner.
-func (s *starter) proveOwnership(ctx context.Context) (err error) {
+func (s *starter) proveOwnership(ctx context.Context) error {
 	if len(s.proofs) == 0 {
 		return nil
 	}
-	proofs := make([]ackgate.Committable, len(s.proofs))
+	proofs := make([]request, len(s.proofs))
 	for i, p := range s.proofs {
-		if proofs[i], err = s.choose(ctx, p); err != nil {
+		c, err := s.choose(ctx, p)
+		if err != nil {
 			return err
 		}
+		proofs[i] = request{c, p.tenure}
 	}
 	for _, err := range s.owner.commits.commit(ctx, s.src.reader, proofs) {
 		if err != nil {
@@ -65,7 +70,7 @@ func (s *starter) proveOwnership(ctx context.Context) (err error) {
 	}
 	s.box.post(func() {
 		for _, c := range proofs {
-			s.owner.noteCommit(c)
+			s.owner.noteCommit(c.Committable)
 		}
 	})
 	return nil

@@ -68,7 +68,7 @@ func (s *sim) commit(r *simReader, m sdk.Mark) error {
 	p, who := s.stream(m.Stream), r.h.name+"/commit"
 	run := r.runs[m.Run]
 	switch {
-	case p == nil || p.deleted || !r.owns(p):
+	case p == nil || p.deleted || !r.owns(p) || m.Tenure != p.tenure:
 		s.step("commit of another's", who, p, m.Next, 0)
 		return sdk.Errorf(sdk.KindFenced, "commit", "%s is not assigned", m.Stream)
 	case r.dropped[m.Run] || s.pr.named && run == nil || !s.pr.named && p.run != 0 && p.run != m.Run:
@@ -162,7 +162,8 @@ const sessionTimeout = 8 * time.Second
 
 // assignment is what a reader is told of a stream. The lock is held.
 func (p *simLog) assignment() sdk.Assignment {
-	a := sdk.Assignment{Stream: p.at, Committed: p.committed, Initial: sdk.StartEarliest}
+	p.tenure++
+	a := sdk.Assignment{Stream: p.at, Committed: p.committed, Initial: sdk.StartEarliest, Tenure: p.tenure}
 	switch {
 	case p.committed >= 0:
 		a.Marked, a.CommittedIncarnation = true, p.mark.incarnation(p.at.Incarnation)

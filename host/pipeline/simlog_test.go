@@ -12,6 +12,8 @@ import (
 // simLog is a stream as the broker has it. Raw has it under one name, or, where
 // logs are cut, under several: each of them is a simStream.
 type simLog struct {
+	tenure uint64 // of the latest assignment in a group
+
 	s    *sim
 	at   sdk.Stream // as the broker calls it now
 	salt uint64

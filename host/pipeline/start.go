@@ -169,7 +169,7 @@ func (s *starter) refresh(ctx context.Context) bool {
 			s.assigned, s.ownCommits, s.gaps = append(s.assigned, st.assignment), append(s.ownCommits, st.ownCommit()), append(s.gaps, st.gap)
 			s.keys, s.successors, s.strays = append(s.keys, st.key), append(s.successors, st.successor), append(s.strays, st.strays...)
 			if c, ok := s.proof(st); ok {
-				s.proofs = append(s.proofs, proof{c, st.sent.ForRun(c.Run())})
+				s.proofs = append(s.proofs, proof{c, st.sent.ForRun(c.Run()), st.assignment.Tenure})
 			}
 		}
 		close(reply)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/twg-io/twg/host/ackgate"
 	"github.com/twg-io/twg/host/offsetstore"
 	"github.com/twg-io/twg/internal/faultpoint"
 	"github.com/twg-io/twg/sdk"
@@ -69,11 +68,11 @@ func (s *starter) startRuns(ctx context.Context, starts []sdk.Start) error {
 // registered lists the runs to start and the positions to commit beforehand.
 type registered struct {
 	starts []sdk.Start
-	first  []ackgate.Committable
+	first  []request
 }
 
 // commitFirst records start positions at the source's server if the sink cannot.
-func (s *starter) commitFirst(ctx context.Context, first []ackgate.Committable) error {
+func (s *starter) commitFirst(ctx context.Context, first []request) error {
 	if len(first) == 0 {
 		return nil
 	}
@@ -102,7 +101,7 @@ func (s *starter) register() registered {
 		}
 		r.starts = append(r.starts, s.startOf(i, st))
 		if s.plan[i].CommitFirst {
-			r.first = append(r.first, c)
+			r.first = append(r.first, request{c, st.assignment.Tenure})
 		}
 	}
 	return r

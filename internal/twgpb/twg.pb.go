@@ -3489,7 +3489,9 @@ type Assignment struct {
 	Marked bool `protobuf:"varint,6,opt,name=marked,proto3" json:"marked,omitempty"`
 	// Names the streams to which initial applies once, together. The host ignores
 	// initial if it finds that the stream came later. Empty: initial always applies.
-	Cohort        []byte `protobuf:"bytes,7,opt,name=cohort,proto3" json:"cohort,omitempty"`
+	Cohort []byte `protobuf:"bytes,7,opt,name=cohort,proto3" json:"cohort,omitempty"`
+	// Tells this assignment from earlier ones of the stream. 0: not told.
+	Tenure        uint64 `protobuf:"varint,8,opt,name=tenure,proto3" json:"tenure,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3571,6 +3573,13 @@ func (x *Assignment) GetCohort() []byte {
 		return x.Cohort
 	}
 	return nil
+}
+
+func (x *Assignment) GetTenure() uint64 {
+	if x != nil {
+		return x.Tenure
+	}
+	return 0
 }
 
 type Resolve struct {
@@ -4041,10 +4050,12 @@ func (x *Commit) GetMarks() []*Mark {
 }
 
 type Mark struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Stream        *Stream                `protobuf:"bytes,1,opt,name=stream,proto3" json:"stream,omitempty"`
-	Run           uint64                 `protobuf:"varint,2,opt,name=run,proto3" json:"run,omitempty"`
-	Next          int64                  `protobuf:"varint,3,opt,name=next,proto3" json:"next,omitempty"`
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Stream *Stream                `protobuf:"bytes,1,opt,name=stream,proto3" json:"stream,omitempty"`
+	Run    uint64                 `protobuf:"varint,2,opt,name=run,proto3" json:"run,omitempty"`
+	Next   int64                  `protobuf:"varint,3,opt,name=next,proto3" json:"next,omitempty"`
+	// That of the Assignment which the host acts on. 0: unknown.
+	Tenure        uint64 `protobuf:"varint,4,opt,name=tenure,proto3" json:"tenure,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4096,6 +4107,13 @@ func (x *Mark) GetRun() uint64 {
 func (x *Mark) GetNext() int64 {
 	if x != nil {
 		return x.Next
+	}
+	return 0
+}
+
+func (x *Mark) GetTenure() uint64 {
+	if x != nil {
+		return x.Tenure
 	}
 	return 0
 }
@@ -9266,7 +9284,7 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\bbypassed\x18\x0e \x01(\rR\bbypassed\x12\x14\n" +
 	"\x05frame\x18\x0f \x01(\fR\x05frame\"8\n" +
 	"\bAssigned\x12,\n" +
-	"\astreams\x18\x01 \x03(\v2\x12.twg.v1.AssignmentR\astreams\"\x85\x02\n" +
+	"\astreams\x18\x01 \x03(\v2\x12.twg.v1.AssignmentR\astreams\"\x9d\x02\n" +
 	"\n" +
 	"Assignment\x12&\n" +
 	"\x06stream\x18\x01 \x01(\v2\x0e.twg.v1.StreamR\x06stream\x12\x1c\n" +
@@ -9275,7 +9293,8 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\ainitial\x18\x04 \x01(\x0e2\x0f.twg.v1.StartAtR\ainitial\x12!\n" +
 	"\ftimestamp_ms\x18\x05 \x01(\x03R\vtimestampMs\x12\x16\n" +
 	"\x06marked\x18\x06 \x01(\bR\x06marked\x12\x16\n" +
-	"\x06cohort\x18\a \x01(\fR\x06cohort\"L\n" +
+	"\x06cohort\x18\a \x01(\fR\x06cohort\x12\x16\n" +
+	"\x06tenure\x18\b \x01(\x04R\x06tenure\"L\n" +
 	"\aResolve\x12\x18\n" +
 	"\arequest\x18\x01 \x01(\x04R\arequest\x12'\n" +
 	"\aqueries\x18\x02 \x03(\v2\r.twg.v1.QueryR\aqueries\"s\n" +
@@ -9305,11 +9324,12 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x05error\x18\x02 \x01(\v2\r.twg.v1.ErrorR\x05error\"F\n" +
 	"\x06Commit\x12\x18\n" +
 	"\arequest\x18\x01 \x01(\x04R\arequest\x12\"\n" +
-	"\x05marks\x18\x02 \x03(\v2\f.twg.v1.MarkR\x05marks\"T\n" +
+	"\x05marks\x18\x02 \x03(\v2\f.twg.v1.MarkR\x05marks\"l\n" +
 	"\x04Mark\x12&\n" +
 	"\x06stream\x18\x01 \x01(\v2\x0e.twg.v1.StreamR\x06stream\x12\x10\n" +
 	"\x03run\x18\x02 \x01(\x04R\x03run\x12\x12\n" +
-	"\x04next\x18\x03 \x01(\x03R\x04next\"R\n" +
+	"\x04next\x18\x03 \x01(\x03R\x04next\x12\x16\n" +
+	"\x06tenure\x18\x04 \x01(\x04R\x06tenure\"R\n" +
 	"\tCommitted\x12\x18\n" +
 	"\arequest\x18\x01 \x01(\x04R\arequest\x12+\n" +
 	"\x05marks\x18\x02 \x03(\v2\x15.twg.v1.CommittedMarkR\x05marks\"\x82\x01\n" +

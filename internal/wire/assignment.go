@@ -7,7 +7,7 @@ import (
 
 func toAssignment(a sdk.Assignment) *twgpb.Assignment {
 	return &twgpb.Assignment{Stream: toStream(a.Stream), Committed: a.Committed, CommittedIncarnation: []byte(a.CommittedIncarnation),
-		Initial: twgpb.StartAt(a.Initial), TimestampMs: a.TimestampMS, Marked: a.Marked, Cohort: []byte(a.Cohort)}
+		Initial: twgpb.StartAt(a.Initial), TimestampMs: a.TimestampMS, Marked: a.Marked, Cohort: []byte(a.Cohort), Tenure: a.Tenure}
 }
 
 func fromAssignment(a *twgpb.Assignment) (sdk.Assignment, error) {
@@ -23,7 +23,7 @@ func fromAssignment(a *twgpb.Assignment) (sdk.Assignment, error) {
 		return sdk.Assignment{}, violation("%s has the committed position %d, which is none", stream, a.Committed)
 	}
 	return sdk.Assignment{Stream: stream, Committed: a.Committed, CommittedIncarnation: string(a.CommittedIncarnation),
-		Initial: initial, TimestampMS: a.TimestampMs, Marked: a.Marked, Cohort: string(a.Cohort)}, nil
+		Initial: initial, TimestampMS: a.TimestampMs, Marked: a.Marked, Cohort: string(a.Cohort), Tenure: a.Tenure}, nil
 }
 
 func fromStartAt(s twgpb.StartAt) (sdk.StartAt, error) {

@@ -57,12 +57,12 @@ func TestConversionsLoseNothing(t *testing.T) {
 	for _, s := range []sdk.Severity{sdk.SeverityError, sdk.SeverityWarning} {
 		trip(t, sdk.Diagnostic{Severity: s, Path: []string{"a", "0"}, Summary: "s", Detail: "d"}, toDiagnostic, sure(fromDiagnostic))
 	}
-	trip(t, sdk.Assignment{Stream: orders, Committed: sdk.NoPosition, CommittedIncarnation: "\xff", Initial: sdk.StartTimestamp, TimestampMS: -5, Marked: true, Cohort: "orders"}, toAssignment, fromAssignment)
+	trip(t, sdk.Assignment{Stream: orders, Committed: sdk.NoPosition, CommittedIncarnation: "\xff", Initial: sdk.StartTimestamp, TimestampMS: -5, Marked: true, Cohort: "orders", Tenure: 3}, toAssignment, fromAssignment)
 	trip(t, sdk.Query{Stream: orders, At: sdk.StartLatest, TimestampMS: 3}, toQuery, fromQuery)
 	trip(t, sdk.Resolved{Stream: orders, Position: 5}, toResolved, fromResolved)
 	trip(t, sdk.Start{Stream: orders, Run: 4, Epoch: epoch, Position: 9, Cursor: []byte("c")}, toStart, fromStart)
 	trip(t, sdk.Start{Stream: orders, KnownAs: people}, toStart, fromStart)
-	trip(t, sdk.Mark{Stream: orders, Run: 4, Next: 9}, toMark, fromMark)
+	trip(t, sdk.Mark{Stream: orders, Run: 4, Next: 9, Tenure: 3}, toMark, fromMark)
 	for _, c := range []sdk.GapCause{sdk.GapOutOfRange, sdk.GapDiverged, sdk.GapBegunAnew} {
 		trip(t, sdk.Gap{Stream: orders, Run: 4, Wanted: 1, Available: 9, Cause: c, Reason: "r"}, toGap, fromGap)
 	}

@@ -6,7 +6,7 @@ import (
 )
 
 func toMark(m sdk.Mark) *twgpb.Mark {
-	return &twgpb.Mark{Stream: toStream(m.Stream), Run: m.Run, Next: m.Next}
+	return &twgpb.Mark{Stream: toStream(m.Stream), Run: m.Run, Next: m.Next, Tenure: m.Tenure}
 }
 
 func fromMark(m *twgpb.Mark) (sdk.Mark, error) {
@@ -14,7 +14,7 @@ func fromMark(m *twgpb.Mark) (sdk.Mark, error) {
 	if err == nil && (m.Next < 0 || m.Next > sdk.MaxPosition) {
 		err = violation("%s: %d is to be committed, which is no position", stream, m.Next)
 	}
-	return sdk.Mark{Stream: stream, Run: m.GetRun(), Next: m.GetNext()}, err
+	return sdk.Mark{Stream: stream, Run: m.GetRun(), Next: m.GetNext(), Tenure: m.GetTenure()}, err
 }
 
 // toCommitted answers marks with what Commit returned for them.

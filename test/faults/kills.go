@@ -120,6 +120,7 @@ func (r *run) sleeper(ctx context.Context, k *killer, n int) error {
 		return err
 	}
 	r.tally.zombies++
+	k.wakeEarly = false
 	return k.zombie(ctx, gracefully, true)
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/twg-io/twg/test/faults/control"
 	"github.com/twg-io/twg/test/faults/tap"
@@ -44,16 +45,31 @@ func (j *joins) pass(q tap.Request) {
 // the group again. If it falls asleep now, no heartbeat will tell it of its eviction.
 func (k *killer) startRebalance(ctx context.Context, old *hostProcess) error {
 	reached := k.joins.hold(func() []control.Process { return k.pluginsOf(old) })
+	ctx, cancel := context.WithTimeout(ctx, progressWithin)
+	defer cancel()
+	k.awaitStableGroup(ctx, reached)
 	if err := k.hosts.start(); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, progressWithin)
-	defer cancel()
 	select {
 	case <-reached:
 		return nil
 	case <-ctx.Done():
 		return fmt.Errorf("%w: process %d did not join again when another host came", errStalled, old.pid)
+	}
+}
+
+// awaitStableGroup keeps a new member out of a rebalance that the others have already joined.
+func (k *killer) awaitStableGroup(ctx context.Context, giveUp <-chan struct{}) {
+	for ctx.Err() == nil {
+		if groups, err := k.watch.adm.DescribeGroups(ctx, groupName); err == nil && groups[groupName].State == "Stable" {
+			return
+		}
+		select {
+		case <-giveUp:
+			return
+		case <-time.After(sampleEvery):
+		}
 	}
 }
 

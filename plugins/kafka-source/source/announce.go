@@ -44,6 +44,10 @@ func (r *reader) announceThese(ctx context.Context, parts []partition) error {
 	r.survey(missing)
 	// What appears while the offsets are read would seem to have none.
 	parts = slices.DeleteFunc(parts, func(p partition) bool { return !r.hasPartition(p) })
+	tenures := make([]uint64, len(parts)) // the offsets may be too old for later ones
+	for i, p := range parts {
+		tenures[i] = r.table.tenure(p)
+	}
 	held, err := r.held(ctx)
 	if err != nil {
 		return err
@@ -51,14 +55,16 @@ func (r *reader) announceThese(ctx context.Context, parts []partition) error {
 	r.announcing.Lock()
 	defer r.announcing.Unlock()
 	var list []sdk.Assignment
-	for _, p := range parts {
+	for i, p := range parts {
 		id, topicID, count, ok := r.cluster.identify(p)
 		if !ok || !r.cluster.has(p) {
 			continue
 		}
 		parts := r.partsAtFirst(id, held, count)
-		if r.table.announce(p, id, topicID, parts) {
-			list = append(list, r.assignment(p, id, held, parts))
+		if r.table.announce(p, tenures[i], id, topicID, parts) {
+			a := r.assignment(p, id, held, parts)
+			a.Tenure = tenures[i]
+			list = append(list, a)
 		}
 	}
 	if len(list) == 0 {

@@ -84,7 +84,7 @@ func (r *reader) commitOnce(ctx context.Context, marks []sdk.Mark, pending []int
 		return nil
 	}
 	list := r.table.admit(marks, pending, errs, func() {
-		req.MemberID, req.Generation = r.client.GroupMetadata()
+		req.MemberID, req.Generation = r.credentials()
 	})
 	if len(list) == 0 {
 		return nil
@@ -180,6 +180,9 @@ func (r *reader) commitFailed(s sdk.Stream, err error) (retry bool, _ error) {
 	case errors.Is(err, kerr.UnknownMemberID), errors.Is(err, kerr.FencedMemberEpoch):
 		// This member is not in the group. The host hears that the stream is lost
 		// once the client has noticed, so this need be no fence.
+	case errors.Is(err, kerr.FencedInstanceID):
+		// It may have been overtaken by this member's own return. If there is another
+		// with its id, the next heartbeat says so.
 	case errors.Is(err, kerr.UnknownTopicID), errors.Is(err, kerr.UnknownTopicOrPartition):
 		// The topic is another one, and the runs are about to be lost; or the
 		// coordinator has not heard of it yet, and this member still owns it: a

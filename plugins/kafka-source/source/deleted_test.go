@@ -47,7 +47,7 @@ func TestWhenANamedTopicIsGone(t *testing.T) {
 func tableAt(t *testing.T, fetched, durable int64) *table {
 	tab, s := newTable(), modelStream(0, 1)
 	tab.assign(only(0))
-	tab.announce(partition{"t", 0}, s, [16]byte{1}, 1)
+	tab.announce(partition{"t", 0}, 1, s, [16]byte{1}, 1)
 	if err := tab.start([]sdk.Start{{Stream: s, Run: 1}}, make([]history, 1)); err != nil {
 		t.Fatal(err)
 	}

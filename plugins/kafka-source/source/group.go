@@ -29,13 +29,11 @@ func (r *reader) groupCallbacks(ctx context.Context) groupCallbacks {
 		revoked:  func(_ context.Context, _ *kgo.Client, parts map[string][]int32) { r.revoked(ctx, evicted.owned(parts)) },
 		lost:     func(_ context.Context, _ *kgo.Client, parts map[string][]int32) { r.lostMembership(ctx, parts) },
 		joining: func(current map[string][]int32) map[string][]int32 {
-			if parts := r.orphaned(); len(parts) > 0 {
-				evicted.pending = true
-				r.lostMembership(ctx, parts)
-			}
+			r.noticeEviction(ctx, &evicted)
 			return evicted.owned(current)
 		},
 		shared: func(mine map[string][]int32, eagerly bool) {
+			r.noticeEviction(ctx, &evicted)
 			if evicted.mine = mine; eagerly {
 				r.lost(r.table.others(mine), "the group shares out its partitions eagerly now, and others have some of them")
 			}

@@ -347,6 +347,7 @@ func TestCommitErrors(t *testing.T) {
 		{kerr.StaleMemberEpoch, 2, 0},
 		{kerr.FencedMemberEpoch, 1, sdk.KindRetryable},
 		{kerr.UnknownMemberID, 1, sdk.KindRetryable},
+		{kerr.FencedInstanceID, 1, sdk.KindRetryable},
 		{kerr.GroupAuthorizationFailed, 1, sdk.KindRetryable},
 		{kerr.TopicAuthorizationFailed, 1, sdk.KindRetryable},
 		{kerr.OffsetMetadataTooLarge, 1, sdk.KindFatal},

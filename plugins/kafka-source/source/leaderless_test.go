@@ -29,7 +29,7 @@ func TestLeaderless(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := &reader{set: &Settings{MetadataMaxAge: time.Minute}, table: newTable(), cluster: &cluster{topics: c.topics}, metadataWanted: make(chan struct{}, 1)}
 			r.table.assign(map[string][]int32{"t": {0}})
-			r.table.announce(partition{"t", 0}, stream, id, 1)
+			r.table.announce(partition{"t", 0}, 1, stream, id, 1)
 			if err := r.Start(t.Context(), []sdk.Start{{Stream: stream, Run: 1}}); err != nil {
 				t.Fatal(err)
 			}

@@ -36,6 +36,8 @@ type reader struct {
 	// joined: the group has answered this member, if only with no partitions.
 	joined  atomic.Bool
 	standby atomic.Bool // see watchStandby
+	// generation is the last one that the table is known to be right for.
+	generation atomic.Int32
 	// lookedBackMS is when a look back last succeeded.
 	lookedBackMS atomic.Int64
 	// unknownSince has the topics that the brokers do not know. It belongs to watchMetadata.

@@ -64,18 +64,56 @@ func TestRealEvictedMemberGoesOnWhereAnotherStopped(t *testing.T) {
 			b.poll("the next generation", func() bool { _, n := r.client.GroupMetadata(); return n > 1 })
 			b.poll("a commit", func() bool { return r.Commit(t.Context(), []sdk.Mark{old}) == nil })
 
-			evict(t, r)
-			b.commitAs(set.Group, topic, 8, "")
-			r.client.ForceRebalance()
+			stallBeforeJoining(r, func() {
+				evict(t, r)
+				b.commitAs(set.Group, topic, 8, "")
+			})
 			h.until("the stream, at the other's position", func() bool {
 				return slices.Equal(h.lost, []uint64{old.Run}) && len(h.assigned) == 2 && h.assigned[1].Committed == 8
 			})
-			old.Next = 5
-			if errs := r.Commit(t.Context(), []sdk.Mark{old}); errs == nil || sdk.KindOf(errs[0]) != sdk.KindFenced {
-				t.Errorf("a commit from before the eviction: %v, want it fenced", errs)
-			}
+			h.wantOnlyLastTenure(old.Stream)
 		})
 	}
+}
+
+// wantOnlyLastTenure commits as a fenced host does, in runs that were never started.
+func (h *host) wantOnlyLastTenure(s sdk.Stream) {
+	h.t.Helper()
+	for i, want := range []bool{true, false} {
+		errs := h.reader.Commit(h.t.Context(), []sdk.Mark{{Stream: s, Run: newRun(), Next: 5, Tenure: h.assigned[i].Tenure}})
+		if fenced := errs != nil && sdk.KindOf(errs[0]) == sdk.KindFenced; fenced != want {
+			h.t.Errorf("a commit under assignment %d: %v, want fenced: %t", i, errs, want)
+		}
+	}
+}
+
+// The group keeps a static member that is late for a rebalance, but not its partitions.
+func TestRealStaticMemberThatMissedARebalance(t *testing.T) {
+	t.Parallel()
+	b, topic, late := realBroker(t), name(t), newHost(t)
+	b.create(1, topic, nil)
+	set := b.member("classic", topic)
+	set.RebalanceTimeout = 5 * time.Second
+	static := set
+	static.SessionTimeout, static.Heartbeat, static.InstanceID, late.start = 20*time.Minute, 5*time.Minute, "late", false
+	late.open(static).until("a stream", func() bool { return len(late.assigned) == 1 })
+
+	other := newHost(t)
+	other.start = false
+	stallBeforeJoining(late.reader.(*reader), func() {
+		b.poll("a rebalance", other.open(set).reader.(*reader).joined.Load)
+		other.close()
+	})
+	late.until("the stream anew", func() bool { return len(late.assigned) == 2 })
+	late.wantOnlyLastTenure(late.assigned[0].Stream)
+}
+
+// stallBeforeJoining holds a member, which looks at its table then, between its last heartbeat and a join.
+func stallBeforeJoining(r *reader, meanwhile func()) {
+	r.table.mu.Lock()
+	defer r.table.mu.Unlock()
+	r.client.ForceRebalance()
+	meanwhile()
 }
 
 func evict(t *testing.T, r *reader) {

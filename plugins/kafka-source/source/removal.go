@@ -63,7 +63,7 @@ func (t *table) replace(topic string, id [16]byte) (gone removal) {
 	for p, s := range t.owned {
 		if p.topic == topic && s.announced && s.topicID != id {
 			t.discard(s, &gone)
-			t.owned[p] = &stream{leaving: s.leaving}
+			t.owned[p] = t.newStream(s.leaving)
 		}
 	}
 	slices.Sort(gone.runs)

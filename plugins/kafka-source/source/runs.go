@@ -182,7 +182,7 @@ func (t *table) admit(marks []sdk.Mark, pending []int, errs []error, membership 
 		m := marks[i]
 		s := t.find(m.Stream)
 		switch {
-		case s == nil:
+		case s == nil, m.Tenure != 0 && m.Tenure != s.tenure:
 			errs[i] = notAssigned("commit", m.Stream)
 		case t.ended.has(m.Run) || s.run != nil && s.run.id != m.Run:
 			e := sdk.Errorf(sdk.KindFenced, "commit "+m.Stream.String(), "run %d has ended", m.Run)

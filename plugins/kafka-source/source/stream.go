@@ -20,6 +20,8 @@ func (p partition) String() string { return p.topic + "/" + strconv.Itoa(int(p.n
 
 // stream is an assigned partition of one incarnation of its topic.
 type stream struct {
+	// tenure is new each time that the partition is assigned.
+	tenure  uint64
 	id      sdk.Stream
 	topicID [16]byte
 	// parts is how many partitions the topic had when the group first read

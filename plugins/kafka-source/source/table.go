@@ -16,6 +16,7 @@ type table struct {
 	owned   map[partition]*stream
 	runs    map[uint64]*run
 	ended   endedRuns
+	tenures uint64        // so far
 	changed chan struct{} // closed and replaced at each change
 	now     func() time.Time
 }
@@ -50,13 +51,29 @@ func (t *table) assign(parts map[string][]int32) (added bool) {
 	for topic, nums := range parts {
 		for _, n := range nums {
 			if p := (partition{topic, n}); t.owned[p] == nil {
-				t.owned[p] = &stream{}
+				t.owned[p] = t.newStream(false)
 				added = true
 			}
 		}
 	}
 	t.notify()
 	return added
+}
+
+// newStream begins a tenure. The caller holds mu.
+func (t *table) newStream(leaving bool) *stream {
+	t.tenures++
+	return &stream{tenure: t.tenures, leaving: leaving}
+}
+
+// tenure is 0 for a partition that is not owned.
+func (t *table) tenure(p partition) uint64 {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if s := t.owned[p]; s != nil {
+		return s.tenure
+	}
+	return 0
 }
 
 // owns reports whether this member is to read p, and whether the host was told.
@@ -82,15 +99,15 @@ func (t *table) unannounced() []partition {
 }
 
 // announce gives an owned, not yet announced partition its identity. False:
-// it is not wanted any more.
-func (t *table) announce(p partition, id sdk.Stream, topicID [16]byte, parts int) bool {
+// that tenure is over.
+func (t *table) announce(p partition, tenure uint64, id sdk.Stream, topicID [16]byte, parts int) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	s := t.owned[p]
-	if s == nil || s.announced || s.leaving {
+	if s == nil || s.tenure != tenure || s.announced || s.leaving {
 		return false
 	}
-	*s = stream{id: id, topicID: topicID, parts: parts, announced: true}
+	*s = stream{tenure: tenure, id: id, topicID: topicID, parts: parts, announced: true}
 	return true
 }
 

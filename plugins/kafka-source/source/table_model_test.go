@@ -64,7 +64,7 @@ func (m *tableModel) step(t *rapid.T) {
 		x.owned = true
 	case "announce":
 		inc := rapid.ByteRange(1, 2).Draw(t, "incarnation")
-		ok := m.t.announce(partition{"t", p}, modelStream(p, inc), [16]byte{inc}, modelParts)
+		ok := m.t.announce(partition{"t", p}, m.t.tenure(partition{"t", p}), modelStream(p, inc), [16]byte{inc}, modelParts)
 		if want := x.owned && !x.announced && !x.revoking; ok != want {
 			t.Fatalf("announce %d: %t, want %t", p, ok, want)
 		} else if ok {
