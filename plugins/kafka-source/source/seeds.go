@@ -17,6 +17,7 @@ type seeds struct {
 	access  []kgo.Opt
 	all     []string // sorted
 	inUse   []string // sorted; belongs to firstContact, then to watchSeeds
+	brokers []int32  // the cluster's; belongs to watchMetadata
 	doubted chan struct{}
 }
 
@@ -34,6 +35,14 @@ func (s *seeds) newClient(addresses []string, opts ...kgo.Opt) (*kgo.Client, err
 
 // doubt says that a seed in use may have fallen silent.
 func (s *seeds) doubt() { wake(s.doubted) }
+
+// noteBrokers doubts the seeds when a broker has left, before a request waits for one.
+func (s *seeds) noteBrokers(now []int32) {
+	if slices.ContainsFunc(s.brokers, func(id int32) bool { return !slices.Contains(now, id) }) {
+		s.doubt()
+	}
+	s.brokers = now
+}
 
 // watchSeeds drops the seeds that fall silent, and takes back those that answer again.
 func (r *reader) watchSeeds(ctx context.Context) {

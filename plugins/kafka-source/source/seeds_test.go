@@ -63,10 +63,10 @@ func TestSeedsAreAddedAndDropped(t *testing.T) {
 	h := newHost(t).open(b.settings("g", "t"))
 	h.untilRows(10)
 	h.untilSeeds(b, 2)
+	other.hangUp()
 	if err := b.RemoveNode(1); err != nil {
 		t.Fatal(err)
 	}
-	other.hangUp()
 	h.untilSeeds(b, 1)
 }
 

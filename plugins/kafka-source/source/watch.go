@@ -22,6 +22,7 @@ func (r *reader) watchMetadata(ctx context.Context) {
 	for {
 		r.refreshMetadata(ctx, missing)
 		r.fetchFromAll(ctx, fetching)
+		r.seeds.noteBrokers(r.cluster.brokerIDs())
 		if !pause(ctx, metadataMinAge) {
 			return
 		}
