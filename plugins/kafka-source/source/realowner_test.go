@@ -4,6 +4,7 @@ package source
 
 import (
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -100,12 +101,22 @@ func TestRealStaticMemberThatMissedARebalance(t *testing.T) {
 
 	other := newHost(t)
 	other.start = false
-	stallBeforeJoining(late.reader.(*reader), func() {
+	r, old := late.reader.(*reader), late.assigned[0]
+	r.announcing.Lock() // it cannot give the stream up yet
+	letGo := sync.OnceFunc(r.announcing.Unlock)
+	defer letGo()
+	_, before := r.client.GroupMetadata()
+	stallBeforeJoining(r, func() {
 		b.poll("a rebalance", other.open(set).reader.(*reader).joined.Load)
 		other.close()
 	})
+	b.poll("its return", func() bool { _, n := r.client.GroupMetadata(); return n > before })
+	if r.Commit(t.Context(), []sdk.Mark{{Stream: old.Stream, Run: newRun(), Tenure: old.Tenure}}) == nil {
+		t.Error("an old position was committed under the new generation")
+	}
+	letGo()
 	late.until("the stream anew", func() bool { return len(late.assigned) == 2 })
-	late.wantOnlyLastTenure(late.assigned[0].Stream)
+	late.wantOnlyLastTenure(old.Stream)
 }
 
 // stallBeforeJoining holds a member, which looks at its table then, between its last heartbeat and a join.
