@@ -29,7 +29,7 @@ func formerTargets(link, target, dir string, dirs lister) []rotation {
 	if now.label, _ = labelOf(filepath.Base(target), filepath.Base(link)); !now.isDated() {
 		return nil
 	}
-	return slices.DeleteFunc(dirs.named(dir, filepath.Base(link)), func(o rotation) bool { return !now.isNamedAfter(o) })
+	return slices.DeleteFunc(dirs.named(dir, family{log: filepath.Base(link)}), func(o rotation) bool { return !now.isNamedAfter(o) })
 }
 
 var errDangling = errors.New("which does not exist here")

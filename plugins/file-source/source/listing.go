@@ -9,7 +9,7 @@ import (
 
 // lister finds the files of a directory that have a log's name, and none if it cannot be read.
 type lister interface {
-	named(dir, name string) []rotation
+	named(dir string, f family) []rotation
 }
 
 // listings are directories as they were when first asked for.
@@ -22,8 +22,8 @@ func (l listings) of(dir string) []os.DirEntry {
 	return l[dir]
 }
 
-func (l listings) named(dir, name string) []rotation {
-	found, _ := namedAmong(l.of(dir), dir, name)
+func (l listings) named(dir string, f family) []rotation {
+	found, _ := f.among(l.of(dir), dir)
 	return found
 }
 
@@ -57,13 +57,13 @@ type listing struct {
 func (c *dirCache) expire() { c.kept.Clear() }
 
 // named reads dir as it is now.
-func (c *dirCache) named(dir, name string) []rotation {
+func (c *dirCache) named(dir string, f family) []rotation {
 	began := time.Now()
 	entries, err := c.readDir(dir)
 	if err == nil && !c.off {
 		c.kept.Store(dir, listing{began, entries})
 	}
-	found, _ := namedAmong(entries, dir, name)
+	found, _ := f.among(entries, dir)
 	return found
 }
 
@@ -89,14 +89,14 @@ type recall struct {
 	log   sighting
 }
 
-func (r recall) named(dir, name string) []rotation {
+func (r recall) named(dir string, f family) []rotation {
 	kept, _ := r.cache.kept.Load(dir)
 	if l, ok := kept.(listing); ok && l.began.After(r.log.at) {
-		if found, all := namedAmong(l.entries, dir, name); all && !slices.ContainsFunc(found, r.isLaterCopy) {
+		if found, all := f.among(l.entries, dir); all && !slices.ContainsFunc(found, r.isLaterCopy) {
 			return found
 		}
 	}
-	return r.cache.named(dir, name)
+	return r.cache.named(dir, f)
 }
 
 // isLaterCopy allows for cp -p, which gives a copy its log's time.

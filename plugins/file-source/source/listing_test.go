@@ -50,7 +50,7 @@ func (l *listedLog) step(step rune) {
 		must(l.t, err)
 		l.turn.sighted, l.turn.cut = sighting{seenAs(info), time.Now()}, step == 'c'
 	case 'l':
-		l.pass.dirs.named(l.dir, "b.log")
+		l.pass.dirs.named(l.dir, family{log: "b.log"})
 	case 'x':
 		l.pass.dirs.expire()
 	case '!':

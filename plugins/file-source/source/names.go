@@ -1,16 +1,16 @@
 package source
 
 import (
-	"os"
-	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
+
+	"github.com/twg-io/twg/plugins/file-source/content"
 )
 
 const (
 	compression = `(?:\.(?:gz|zst|bz2))?`
 	month       = `(?:0\d|1[0-2])`
+	yearFirst   = `20\d\d(?:[._-]` + month + `|` + month + `[0-3]\d)`
 )
 
 var (
@@ -18,7 +18,7 @@ var (
 	rotationSuffix = regexp.MustCompile(`(?i)^([.-]\d[\d._T-]*|\.old)?` + compression + `$`)
 	// rotationInfix is a date before the extension: -2026-01-31.log. Other names may be those of
 	// files in their own right: app-1.log of another program, orders-20260131.csv of an export.
-	rotationInfix = regexp.MustCompile(`^([._-]20\d\d(?:[._-]` + month + `|` + month + `[0-3]\d)[\d._T-]*)\.log` + compression + `$`)
+	rotationInfix = regexp.MustCompile(`^([._-]` + yearFirst + `[\d._T-]*)\.log` + compression + `$`)
 )
 
 // matchesRotated reports whether a pattern is one like app.log*.
@@ -39,46 +39,9 @@ func labelOf(name, log string) (label string, ok bool) {
 	return "", false
 }
 
-// namedAmong returns a log and its rotations from a listing, and whether all of those are still there.
-func namedAmong(entries []os.DirEntry, dir, log string) (found []rotation, all bool) {
-	all = true
-	for _, e := range candidates(entries, log) {
-		label, ok := labelOf(e.Name(), log)
-		if !ok {
-			continue
-		}
-		path := filepath.Join(dir, e.Name())
-		if info, err := os.Lstat(path); err != nil { // e.Info may be as old as the listing
-			all = false
-		} else if info.Mode().IsRegular() {
-			found = append(found, rotation{path, label, seenAs(info)})
-		}
-	}
-	return found, all
-}
-
-// candidates narrows a listing down to the names that begin as a log's rotations do.
-func candidates(entries []os.DirEntry, log string) []os.DirEntry {
-	found := withPrefix(entries, log)
-	if stem, ok := strings.CutSuffix(log, ".log"); ok {
-		for _, century := range []string{"-20", ".20", "_20"} {
-			found = append(found, withPrefix(entries, stem+century)...)
-		}
-	}
-	return found
-}
-
-func withPrefix(sorted []os.DirEntry, prefix string) []os.DirEntry {
-	from, _ := slices.BinarySearchFunc(sorted, prefix, func(e os.DirEntry, name string) int { return strings.Compare(e.Name(), name) })
-	to := from
-	for to < len(sorted) && strings.HasPrefix(sorted[to].Name(), prefix) {
-		to++
-	}
-	return sorted[from:to:to]
-}
-
 // logsOf are the names of which name may be a rotation.
-func logsOf(name string) (logs []string) {
+func (r *reader) logsOf(name string) []string {
+	logs := r.template.logsOf(name)
 	for i, c := range name {
 		if c != '.' && c != '-' && c != '_' {
 			continue
@@ -92,14 +55,24 @@ func logsOf(name string) (logs []string) {
 	return logs
 }
 
+// logOf is the matching file of which name is a rotation; empty if there is none.
+func (s *scanner) logOf(name string) string {
+	for _, log := range s.logsOf(name) {
+		if s.places[log] != nil {
+			return log
+		}
+	}
+	return ""
+}
+
 // warnOfRepeats says, once for each log, that the pattern matches its rotations.
 func (s *scanner) warnOfRepeats() {
 	for _, name := range s.added {
 		s.warnOfLink(name)
-		if s.set.Topic != "" && strings.HasSuffix(name, ".log") {
+		if s.set.Topic != "" && (strings.HasSuffix(name, ".log") || !content.Compressed(name) && len(s.template.logsOf(name)) > 0) {
 			continue // renamed, and so the same stream
 		}
-		for _, log := range logsOf(name) {
+		for _, log := range s.logsOf(name) {
 			if live := s.places[log]; live != nil && !live.warned {
 				live.warned = true
 				s.log.Warn("the pattern matches a file and what looks like its rotated copy, so lines may be delivered again after each rotation; let it match the live file only, unless the program writes to both names", "file", log, "copy", name)

@@ -86,7 +86,7 @@ func TestWhichNamesAreRotations(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		put(t, dir, name, "")
-		if found := (listings{}).named(dir, "a.b.log"); len(found) > 1 || (len(found) == 1) != is {
+		if found := (listings{}).named(dir, family{log: "a.b.log"}); len(found) > 1 || (len(found) == 1) != is {
 			t.Errorf("%s: %v, want a rotation: %t", name, found, is)
 		}
 	}

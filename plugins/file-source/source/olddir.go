@@ -4,23 +4,73 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"syscall"
 )
 
 // rotationDirs are the directories in which rotation may have put the file at path:
 // its own, and rotated_dir.
 func (r *reader) rotationDirs(path string) []string {
-	own, old := filepath.Dir(behindLink(path)), r.set.RotatedDir
-	if old == "" {
-		return []string{own}
+	own := filepath.Dir(behindLink(path))
+	dirs := []string{own}
+	for _, old := range r.oldDirs(own) {
+		if old, ok := r.otherDir(old, own); ok {
+			dirs = append(dirs, old)
+		}
 	}
-	if !filepath.IsAbs(old) {
-		old = own + "/" + old // not cleaned: .. leads elsewhere behind a link
+	slices.Sort(dirs[1:])
+	return slices.Compact(dirs) // one may be a link to another
+}
+
+func (r *reader) oldDirs(own string) []string {
+	switch old := r.set.RotatedDir; {
+	case old == "":
+		return nil
+	case filepath.IsAbs(old):
+		return r.datedDirs("", old[1:])
+	default:
+		return r.datedDirs(own, old)
 	}
-	if old, ok := r.otherDir(old, own); ok {
-		return []string{own, old}
+}
+
+// datedDirs fills in each * of a path below dir. Nothing is cleaned: .. leads elsewhere behind a link.
+func (r *reader) datedDirs(dir, below string) (found []string) {
+	if !strings.Contains(below, "*") {
+		return []string{dir + "/" + below}
 	}
-	return []string{own}
+	first, rest, _ := strings.Cut(below, "/")
+	for _, name := range r.fillIn(dir, first) {
+		found = append(found, r.datedDirs(dir+"/"+name, rest)...)
+	}
+	return found
+}
+
+func (r *reader) fillIn(dir, name string) (found []string) {
+	before, after, dated := strings.Cut(name, "*")
+	if !dated {
+		return []string{name}
+	}
+	entries, err := os.ReadDir(dir + "/")
+	if err != nil {
+		r.warnOfRotatedDir(err)
+	}
+	for _, e := range entries {
+		if date, ok := (affixes{before, after}).cut(e.Name()); ok && !e.Type().IsRegular() && isNumberOrDate(date) {
+			found = append(found, e.Name())
+		}
+	}
+	return found
+}
+
+// labelledBy keeps apart the numbers of dated directories, each of which may count anew.
+func (r *reader) labelledBy(dir string, found []rotation) []rotation {
+	for i, c := range found {
+		if strings.Contains(r.set.RotatedDir, "*") && !c.isDated() {
+			found[i].label, found[i].unordered = dir+c.label, true
+		}
+	}
+	return found
 }
 
 // otherDir resolves old, and reports whether it can be listed and is not own.

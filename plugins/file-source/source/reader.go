@@ -12,14 +12,15 @@ import (
 // reader is an open source. Its goroutines, all ended by Close: scan, watch, announce
 // and one serve a file that is read at a time.
 type reader struct {
-	set     *Settings
-	log     *slog.Logger
-	events  sdk.Events
-	limits  sdk.Limits
-	table   *table
-	root    root
-	dirs    *dirCache
-	buffers buffers
+	set      *Settings
+	log      *slog.Logger
+	events   sdk.Events
+	limits   sdk.Limits
+	table    *table
+	root     root
+	template *template
+	dirs     *dirCache
+	buffers  buffers
 	// These are maxHeld and quantum, but for tests.
 	mostHeld int
 	quantum  int64
@@ -47,6 +48,7 @@ func (s *Source) open(set *Settings, log *slog.Logger, ev sdk.Events) *reader {
 		lookAgain: make(chan struct{}, 1), cancel: cancel,
 	}
 	r.root = newRoot(set, func(dir string) ([]os.DirEntry, error) { r.pulse.beat(); return s.readDir(dir) })
+	r.template, _ = parseTemplate(set.RotatedName, set.Pattern) // Configure has checked it
 	var readers sync.WaitGroup
 	for range set.Readers {
 		readers.Go(func() { r.serve(ctx) })

@@ -299,7 +299,7 @@ func TestCopiesThatAreRenamedAfterTheyWereListed(t *testing.T) {
 	l := &rotatedLog{t: t, dir: dir}
 	l.play("WCWC")
 	stale := listings{}
-	stale.named(dir, "a.log")
+	stale.named(dir, family{log: "a.log"})
 	l.play("WC")
 	set := &Settings{Path: dir, Pattern: "*.log", Format: "text"}
 	s := &scanner{reader: &reader{set: set, root: newRoot(set, os.ReadDir)}, layout: newLayout(set)}

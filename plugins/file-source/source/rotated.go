@@ -12,6 +12,8 @@ import (
 type rotation struct {
 	path  string
 	label string // the number or date in its name, with the separator before
+	// unordered: the label does not tell which rotation is the newer.
+	unordered bool
 	seen
 }
 
@@ -48,11 +50,11 @@ func pathsOf(rotations []rotation) (paths []string) {
 	return paths
 }
 
-func (r rotation) isDated() bool { return len(r.label) >= len("-260131") }
+func (r rotation) isDated() bool { return !r.unordered && len(r.label) >= len("-260131") }
 
 // number is the 2 of app.log.2, or -1.
 func (r rotation) number() int {
-	if n, err := strconv.Atoi(strings.TrimLeft(r.label, ".-")); err == nil && !r.isDated() {
+	if n, err := strconv.Atoi(strings.TrimLeft(r.label, ".-")); err == nil && !r.isDated() && !r.unordered {
 		return n
 	}
 	return -1
@@ -64,9 +66,9 @@ func (r *reader) rotationsOf(name string, dirs lister) (found []rotation) {
 	r.pulse.beat()
 	path := filepath.Clean(behindLink(name))
 	for _, dir := range r.rotationDirs(path) {
-		found = slices.Concat(found, dirs.named(dir, filepath.Base(path)), formerTargets(name, path, dir, dirs))
+		found = slices.Concat(found, r.labelledBy(dir, dirs.named(dir, r.familyOf(path))), formerTargets(name, path, dir, dirs))
 	}
-	found = slices.DeleteFunc(found, func(o rotation) bool { return o.path == path || r.root.matches(o.path) })
+	found = slices.DeleteFunc(found, func(o rotation) bool { return o.path == path || r.root.matches(o.path) || r.isOfNamesake(path, o) })
 	slices.SortStableFunc(found, newerFirst)
 	return found
 }

@@ -49,6 +49,7 @@ type scanner struct {
 	// series are those that have archives.
 	series         map[string]*recentHeads
 	schemesChecked time.Time
+	advised        []string // by warnOfLookalike
 	// unfinished: this look has met a passing error. settled: there was one that
 	// has not.
 	unfinished, settled bool
@@ -76,6 +77,7 @@ type place struct {
 	// grew: its file was appended to. rotated: so was one that has since left the name, and the pattern.
 	grew, rotated bool
 	schemeNamed   bool // by warnOfScheme
+	surveyed      bool // by warnOfLookalikes
 	// reviewed is when that was last done, and renewed when they last may have changed.
 	reviewed, renewed time.Time
 	rotatedBytes      int64

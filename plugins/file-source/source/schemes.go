@@ -15,6 +15,7 @@ func (s *scanner) warnOfSchemes() {
 		return
 	}
 	s.schemesChecked = time.Now()
+	s.warnOfLookalikes()
 	for _, p := range s.places {
 		if !p.schemeNamed {
 			p.schemeNamed = s.warnOfScheme(p, s.rotationsOf(s.root.join(p.name), s.listed))
@@ -25,7 +26,7 @@ func (s *scanner) warnOfSchemes() {
 func (s *scanner) warnOfScheme(p *place, rotations []rotation) bool {
 	if p.rotated && len(rotations) == 0 {
 		s.log.Warn("a log was rotated to a name that twg does not know, or deleted, so lines are lost if that happens while twg is stopped; "+
-			"see Rotation in the plugin's manual", "file", p.name)
+			"see rotated_name and rotated_dir in the plugin's manual", "file", p.name)
 		return true
 	}
 	p.rotated = false

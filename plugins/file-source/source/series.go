@@ -51,7 +51,7 @@ func (s *scanner) archivesBySeries(dir string, entries []os.DirEntry) map[string
 			continue
 		}
 		name := path.Join(dir, e.Name())
-		if series := seriesOf(expanded(name)); series != "" && s.isOrphan(name) {
+		if series := seriesOf(plainName(name)); series != "" && s.isOrphan(name) {
 			if info, err := e.Info(); err == nil && info.Mode().IsRegular() && info.Size() > 0 {
 				found[series] = append(found[series], rotation{path: s.root.join(name), seen: seenAs(info)})
 			}
@@ -60,23 +60,20 @@ func (s *scanner) archivesBySeries(dir string, entries []os.DirEntry) map[string
 	return found
 }
 
-func expanded(archive string) string { return strings.TrimSuffix(archive, path.Ext(archive)) }
-
 // isOrphan reports whether an archive is all that is left of a matching file, and is not read otherwise.
 func (s *scanner) isOrphan(name string) bool {
-	log := s.root.join(expanded(name))
+	log := s.root.join(plainName(name))
 	if !s.root.matches(log) || s.root.matches(s.root.join(name)) {
 		return false
 	}
-	_, err := os.Lstat(log)
-	return err != nil && !slices.ContainsFunc(logsOf(name), func(log string) bool { return s.places[log] != nil })
+	return !exists(log) && s.logOf(name) == ""
 }
 
 func (s *scanner) seriesLineage(p *place, archives []rotation) *lineage {
 	l := &lineage{name: p.name, live: p.file}
 	slices.SortStableFunc(archives, newerFirst)
 	for _, c := range slices.Backward(archives[:min(len(archives), recentRotations)]) {
-		log := path.Join(path.Dir(p.name), expanded(path.Base(c.path)))
+		log := path.Join(path.Dir(p.name), plainName(path.Base(c.path)))
 		l.past = append(l.past, newAncestor(c, nil, s.archiveAs(log, c)))
 	}
 	return l

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -15,8 +16,9 @@ type Settings struct {
 	Pattern string `twg:"pattern" default:"*" validate:"min=1" doc:"which files to read under the directory, like *.log or 2026/**/*.csv.gz; * and ? stop at a slash, ** does not"`
 	Topic   string `twg:"topic" doc:"one topic for all files instead of their paths, so that a renamed file remains the same stream"`
 
-	Identity   string `twg:"identity" default:"auto" validate:"oneof=auto|inode|name" doc:"what tells files apart, besides their first line. name: their path, for mounts whose inodes change; auto: inode, with a warning on a FUSE mount"`
-	RotatedDir string `twg:"rotated_dir" doc:"where rotation moves old logs, like logrotate's olddir: absolute, or relative to each log's directory"`
+	Identity    string `twg:"identity" default:"auto" validate:"oneof=auto|inode|name" doc:"what tells files apart, besides their first line. name: their path, for mounts whose inodes change; auto: inode, with a warning on a FUSE mount"`
+	RotatedDir  string `twg:"rotated_dir" doc:"where rotation moves old logs, like logrotate's olddir: absolute, or relative to each log's directory; * stands for a number or date"`
+	RotatedName string `twg:"rotated_name" doc:"how rotations are named, if twg does not know: {stem}.*.log for app.1.log; * stands for a number or date"`
 
 	Format    string `twg:"format" default:"text" validate:"oneof=text|ndjson|csv" doc:"text: each line is a record; ndjson: each line that is not blank; csv: CSV records, which may contain quoted line breaks"`
 	Encoding  string `twg:"encoding" default:"utf-8" validate:"oneof=utf-8|utf-16le|utf-16be|windows-1250|windows-1251|windows-1252|iso-8859-1|iso-8859-2|iso-8859-15|bytes" doc:"encoding of files without a byte order mark; values are converted to UTF-8. bytes: leave the content untouched"`
@@ -53,6 +55,12 @@ func (s *Settings) check() sdk.Diagnostics {
 		if strings.ContainsRune(p[1], 0) {
 			d.Errorf(p[0], "Not a path", "It holds a byte 0.")
 		}
+	}
+	if _, err := parseTemplate(s.RotatedName, s.Pattern); err != nil {
+		d.Errorf("rotated_name", "Not a name for rotations", "It cannot be used: "+err.Error()+".")
+	}
+	if slices.ContainsFunc(strings.Split(s.RotatedDir, "/"), func(name string) bool { return strings.Count(name, "*") > 1 }) {
+		d.Errorf("rotated_dir", "Too many stars", "Write one * for the whole date in a directory's name, and */* for two levels.")
 	}
 	if len(s.Delimiter) != 1 || s.Delimiter[0] >= 0x80 || strings.Contains("\"\r\n", s.Delimiter) {
 		d.Errorf("delimiter", "Not a delimiter", "It is one character of ASCII, and neither a quote nor a line end.")

@@ -1,0 +1,39 @@
+package source
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestAFileThatLooksLikeARotationIsNamedOnce(t *testing.T) {
+	for name, c := range map[string]struct{ files, settings, advice string }{ // files in the order in which they are written
+		"numbered":             {"a.1.log a.log", namedAs("a.log", "", ""), "to {stem}.*.log"},
+		"of two logs":          {"a.json b.json a1.json.gz b1.json.gz", namedAs("*.json", "", ""), "to {stem}*.json"},
+		"a wrong setting":      {"a-1.log a.log", namedAs("a.log", "{stem}.*.log", ""), "to {stem}-*.log"},
+		"in an old directory":  {"old/a.log.1 a.log", logs, "rotated_dir to old"},
+		"in a dated one":       {"a.log 2026-01/a-01-31-2026-1.log.gz", logs, "rotated_dir to * and set rotated_name to {stem}-*.log"},
+		"in rotated_dir":       {"old/a.log.1 a.log", rotatedInto("old"), ""},
+		"in another directory": {"shop/a.log.1 a.log", logs, ""},
+		"zip":                  {"a.log a.1.log.zip", logs, "with gzip"},
+		"xz":                   {"a.log a.log.1.xz", logs, "with gzip"},
+		"named":                {"a.1.log a.log", namedAs("a.log", "a.*.log", ""), ""},
+		"matching":             {"a.1.log a.log", logs, ""},
+		"another log":          {"a.log a-1.log", namedAs("a.log", "", ""), ""},
+		"of another log":       {"a.log a-1.log a-1.log.gz", logs, ""},
+		"a longer number":      {"a10.log a1.log", namedAs("a1.log", "", ""), ""},
+		"of a series":          {"a-2026-01-31.1.log.gz a-2026-01-31.log", logs, ""},
+		"an export":            {"a-1.csv a.csv", namedAs("a.csv", "", "") + `,"format":"csv"`, ""},
+	} {
+		scene(t, name, func(t *testing.T, h *host, dir string) {
+			for file := range strings.FieldsSeq(c.files) {
+				put(t, dir, file, file+"\n")
+				nextTick(t)
+			}
+			h.open(dir, c.settings)
+			elapse(3 * schemesEvery)
+			if strings.Count(h.said(), "looks like a rotation") != min(1, len(c.advice)) || !contains(h.said(), c.advice) {
+				t.Errorf("want the advice %q:\n%s", c.advice, h.said())
+			}
+		})
+	}
+}
