@@ -5,6 +5,7 @@ import (
 	"compress/bzip2"
 	"errors"
 	"io"
+	"sync"
 
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
@@ -25,12 +26,18 @@ var errStray = errors.New("stray bytes follow the compressed content")
 // the content, so that a file that has none yet is a content without bytes.
 type gzipExpander struct {
 	in       *bufio.Reader
-	gz       gzip.Reader
+	gz       *gzip.Reader
 	members  int
 	inMember bool
 }
 
+// gzipReaders are costly to make, and a start reads the first line of every rotation.
+var gzipReaders = sync.Pool{New: func() any { return new(gzip.Reader) }}
+
 func (g *gzipExpander) reset(in io.Reader) error {
+	if g.gz == nil {
+		g.gz = gzipReaders.Get().(*gzip.Reader)
+	}
 	g.in, g.members, g.inMember = bufio.NewReader(in), 0, false
 	return nil
 }
@@ -64,7 +71,12 @@ func (g *gzipExpander) nextMember() error {
 	return nil
 }
 
-func (g *gzipExpander) close() {}
+func (g *gzipExpander) close() {
+	if g.gz != nil {
+		gzipReaders.Put(g.gz)
+		g.gz = nil
+	}
+}
 
 type bzip2Expander struct{ bz io.Reader }
 

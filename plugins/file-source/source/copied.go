@@ -25,8 +25,11 @@ func (s *scanner) addOriginals(l *lineage, newestFirst []rotation) {
 	}
 	var newer []origin
 	for _, old := range newestFirst {
+		if content.Compressed(old.path) {
+			continue
+		}
 		own, err := originAt(old.path)
-		if err != nil || content.Compressed(old.path) {
+		if err != nil {
 			continue
 		}
 		i := slices.IndexFunc(l.past, func(a ancestor) bool { return a.path == old.path })
