@@ -133,7 +133,9 @@ func (r *reader) lookAtOthers(ctx context.Context, parts []incarnated) error {
 			if known && at < end && end <= o.position && o.meta.Version == 0 {
 				r.log.Warn("another member has this partition, and its offset was not committed by twg; the sink may lack its records", "topic", x.topic, "partition", x.num)
 			}
-			at = max(at, o.position)
+			if o.position > at || o.meta.Version > 0 { // twg has yet to deal with a gap; other programs may never commit past one
+				at = o.position
+			}
 		}
 		r.others.done[x] = known && at >= end
 	}

@@ -122,3 +122,43 @@ func TestGivenUpIsWaitedFor(t *testing.T) {
 	}
 	one.untilPending(true)
 }
+
+// The member that does not get it sees no rebalance of its own.
+func TestANewPartitionElsewhereIsNotWaitedForOnceCommitted(t *testing.T) {
+	t.Parallel()
+	b := newBroker(t)
+	b.create(2, "t", nil)
+	members := []*host{newHost(t).open(b.settings("g", "t")), newHost(t).open(b.settings("g", "t"))}
+	b.poll("a partition for each", func() bool { return len(members[0].live()) == 1 && len(members[1].live()) == 1 })
+	for parts := 3; parts <= 5; parts++ {
+		if _, err := b.admin.CreatePartitions(t.Context(), 1, "t"); err != nil {
+			t.Fatal(err)
+		}
+		b.poll("a member for the new one", func() bool { return len(members[0].live())+len(members[1].live()) == parts })
+		for _, h := range members {
+			r := h.reader.(*reader)
+			b.poll("nothing to wait for", func() bool { return len(r.cluster.current()["t"].leaders) == parts && len(r.behind()) == 0 })
+			h.untilPending(false)
+		}
+	}
+}
+
+func TestRecordsDeletedElsewhereAreNotTakenForCommitted(t *testing.T) {
+	t.Parallel()
+	for meta, done := range map[string]bool{metadata{Parts: 1}.String(): false, "of another program": true} {
+		b := newBroker(t)
+		b.create(1, "t", nil)
+		b.fill("t", 0, 0, 10)
+		b.commitAs("g", "t", 3, meta)
+		if err := b.DeleteRecords("t", 0, 10); err != nil {
+			t.Fatal(err)
+		}
+		h, _ := manual(t, b, b.settings("g", "t"))
+		r := h.reader.(*reader)
+		x := incarnated{partition{"t", 0}, r.cluster.current()["t"].id}
+		err := r.lookAtOthers(t.Context(), []incarnated{x})
+		if h.close(); err != nil || r.others.done[x] != done {
+			t.Errorf("with metadata %s: done is %t, error %v", meta, r.others.done[x], err)
+		}
+	}
+}

@@ -96,6 +96,7 @@ func (r *reader) refreshMetadata(ctx context.Context, known map[string]string) {
 	if slices.ContainsFunc(r.table.unannounced(), r.cluster.has) {
 		r.wantAnnouncement()
 	}
+	wake(r.othersWanted) // a new partition may go to another member, with no rebalance for this one
 	r.table.poke()
 }
 
@@ -129,7 +130,7 @@ func (r *reader) replaceTopics() {
 			continue
 		}
 		if id != [16]byte{} { // else an upgrade of the brokers has given it an id
-			r.log.Warn("the topic was deleted and created again, or its cluster was replaced: it is another stream now", "topic", topic)
+			r.log.Warn("the topic was deleted and created again, or its cluster was replaced: it is another stream now, and what was left of the old one cannot be read", "topic", topic)
 		}
 		r.announceAnew(topic, info.id)
 	}
