@@ -28,7 +28,7 @@ func (c *runCmd) Run(ctx context.Context, a *app) error {
 	f, err := a.checkFile(ctx, c.File)
 	if errors.Is(err, errInterrupted) {
 		r := &run{runCmd: c, app: a, json: c.JSON}
-		return errors.Join(r.interrupted(ctx), r.writeSummary())
+		return r.finish(r.interrupted(ctx))
 	}
 	if err != nil {
 		return err
@@ -39,8 +39,15 @@ func (c *runCmd) Run(ctx context.Context, a *app) error {
 	r := &run{runCmd: c, app: a, config: f.config, secrets: f.config.Secrets, screen: newScreen(a.stderr), json: c.JSON}
 	r.log = a.newLogger(r.screen, r.secrets)
 	defer limitMemory(memoryCeilings(f).Host - programBytes)()
-	err = r.all(ctx, f)
-	return errors.Join(err, r.writeSummary())
+	return r.finish(r.all(ctx, f))
+}
+
+func (r *run) finish(err error) error {
+	s := r.summary()
+	if err != nil {
+		s.Error = r.secrets.Hide(err.Error())
+	}
+	return errors.Join(err, r.writeSummary(s))
 }
 
 // limitMemory has the collector keep to the host's ceiling that plan prints,

@@ -172,11 +172,14 @@ func TestStopDuringBackoff(t *testing.T) {
 
 // What was asked for was not done.
 func TestSignalBeforeCaughtUp(t *testing.T) {
-	r := startRun(t, filepath.Join(t.TempDir(), "seen"), `broken = "connection refused"`, "", "--until-caught-up")
+	r := startRun(t, filepath.Join(t.TempDir(), "seen"), `broken = "connection refused"`, "", "--until-caught-up", "--json")
 	eventually(t, "an attempt", func() bool { return strings.Contains(r.stderr.String(), "connection refused") })
 	r.signal(t, syscall.SIGTERM)
 	if code := r.end(t); code != exitRuntime || !strings.Contains(r.stderr.String(), "before everything was caught up") {
 		t.Errorf("exit code %d\n%s", code, r.stderr.String())
+	}
+	if !strings.Contains(r.stdout.String(), `],"error":"stopped by a signal`) {
+		t.Errorf("the summary has no error: %s", r.stdout.String())
 	}
 }
 

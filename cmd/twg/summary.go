@@ -20,6 +20,7 @@ type summary struct {
 	AllDurableAt  *time.Time        `json:"all_durable_at"`
 	Seconds       float64           `json:"seconds"`
 	Pipelines     []pipelineSummary `json:"pipelines"`
+	Error         string            `json:"error,omitempty"`
 }
 
 type pipelineSummary struct {
@@ -118,8 +119,7 @@ func later(a *time.Time, b time.Time) *time.Time {
 }
 
 // writeSummary says on stdout what was delivered and where it lies.
-func (r *run) writeSummary() error {
-	s := r.summary()
+func (r *run) writeSummary(s summary) error {
 	if r.json {
 		return json.NewEncoder(r.app.stdout).Encode(s)
 	}
