@@ -30,7 +30,23 @@ func (sec *secondaries) workerChecks(s Secondary) bool {
 }
 
 // lossCheck returns the recovery.Checker for one of a secondary's processes, or nil
-// if there is no coverage to compare.
+// if there is no coverage to compare. It keeps it for startRechecks.
 func (sec *secondaries) lossCheck(s Secondary, sink sdk.Sink) func(context.Context) error {
-	return recovery.Checker(sec.store.(sdk.RecoveryStore), s.Name, sink, s.Caps, sec.postAlarm)
+	if check := recovery.Checker(sec.store.(sdk.RecoveryStore), s.Name, sink, s.Caps, sec.postAlarm); check != nil {
+		sec.checks[s.Name] = oneAtATime(check)
+	}
+	return sec.checks[s.Name]
+}
+
+func oneAtATime(check func(context.Context) error) func(context.Context) error {
+	turn := make(chan struct{}, 1)
+	return func(ctx context.Context) error {
+		select {
+		case turn <- struct{}{}:
+			defer func() { <-turn }()
+			return check(ctx)
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		}
+	}
 }

@@ -58,8 +58,10 @@ func (sec *secondaries) recovers() bool { return len(sec.workers) > 0 }
 // recoverUntilStopped runs the workers until ctx ends. It stands in for the loop on a
 // host that never touches the source.
 func (sec *secondaries) recoverUntilStopped(ctx context.Context) {
+	defer sec.wg.Wait()
 	work, cancel := grace.Begin(ctx, sec.cfg.gracePeriod())
 	defer cancel()
+	sec.startRechecks(work)
 	var wg sync.WaitGroup
 	for _, w := range sec.workers {
 		wg.Go(func() { w.Run(work) })

@@ -17,6 +17,7 @@ type secondaries struct {
 	*env
 	lanes        []meteredLane // one per Config.Secondaries, or none
 	workers      []laneWorker
+	checks       map[string]func(context.Context) error // for loss, by name
 	throttle     throttle
 	stopRecovery chan struct{}
 }
@@ -32,7 +33,7 @@ type laneWorker struct {
 }
 
 func newSecondaries(e *env) *secondaries {
-	return &secondaries{env: e, stopRecovery: make(chan struct{})}
+	return &secondaries{env: e, checks: map[string]func(context.Context) error{}, stopRecovery: make(chan struct{})}
 }
 
 // start runs the lanes and workers until ctx ends.
@@ -43,6 +44,7 @@ func (sec *secondaries) start(ctx context.Context) {
 	if sec.cfg.UntilCaughtUp {
 		return // recovery runs afterwards, in recoverBacklog
 	}
+	sec.startRechecks(ctx)
 	for _, w := range sec.workers {
 		sec.wg.Go(func() { w.Run(ctx) })
 	}
