@@ -13,7 +13,9 @@ import (
 
 // explain says in one line why an attempt to connect failed.
 func (d *Dialer) explain(err error) error {
-	if refused := d.refusedParameter(err); refused != nil {
+	if inFunction(err) {
+		err = fmt.Errorf("a function fails at login; look for a login event trigger in pg_event_trigger, and at the server's log: %w", err)
+	} else if refused := d.refusedParameter(err); refused != nil {
 		err = refused
 	} else if isFull(err) {
 		err = fmt.Errorf(`no connection is left, and twg itself may hold them; allow as many as docs/plugins/postgres.md lists under "Connecting": %w`, err)
@@ -27,6 +29,12 @@ func (d *Dialer) explain(err error) error {
 		err = fmt.Errorf("%s: %w", invalid, err)
 	}
 	return fmt.Errorf("connect to %s: %w", d.Target(), oneLine{err})
+}
+
+// inFunction reports an error with a call stack, which none about a startup parameter has.
+func inFunction(err error) bool {
+	pg, ok := errors.AsType[*pgconn.PgError](err)
+	return ok && pg.Where != ""
 }
 
 // isFull reports that the server, the database or the role is at its limit of connections.
