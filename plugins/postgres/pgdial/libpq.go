@@ -36,6 +36,11 @@ func applyLibpq(cfg *pgx.ConnConfig) error {
 	return cmp.Or(limitVersions(cfg), refuseRevoked(cfg))
 }
 
+// UnknownNegotiation reports an sslnegotiation that libpq refuses and the driver takes for "postgres".
+func (d *Dialer) UnknownNegotiation() bool {
+	return !slices.Contains([]string{"", "postgres", "direct"}, d.cfg.SSLNegotiation)
+}
+
 func take(cfg *pgx.ConnConfig, key, variable string) string {
 	defer delete(cfg.RuntimeParams, key)
 	return cmp.Or(cfg.RuntimeParams[key], os.Getenv(variable))

@@ -98,6 +98,9 @@ func (s *Sink) Configure(in sdk.Settings) (sdk.Capabilities, sdk.Diagnostics) {
 	dial, err := pgdial.New(set.DSN, set.dialOptions())
 	if err != nil {
 		diags.Errorf("dsn", "The DSN cannot be read", "Correct it: "+err.Error()+".")
+	} else if dial.UnknownNegotiation() {
+		diags = append(diags, sdk.Diagnostic{Severity: sdk.SeverityWarning, Path: []string{"dsn"}, Summary: "Unknown sslnegotiation",
+			Detail: `Set sslnegotiation or PGSSLNEGOTIATION to "postgres" or "direct". Any other value counts as "postgres".`})
 	}
 	name, err := rawtable.ParseName(set.Table)
 	if err != nil {

@@ -46,3 +46,12 @@ func TestDeclaredDurabilityIsListedAsGivenUp(t *testing.T) {
 		t.Errorf("%s, %v", got, diags)
 	}
 }
+
+func TestAMisspeltNegotiationIsAWarning(t *testing.T) {
+	for value, want := range map[string]int{"''": 0, "postgres": 0, "direct": 0, "drect": 1, "Direct": 1} {
+		_, diags := New().Configure(sdk.NewSettings([]byte(`{"dsn":"host=h sslnegotiation=` + value + `","table":"raw"}`)))
+		if len(diags) != want || diags.HasErrors() {
+			t.Errorf("%s: %v, want %d warnings", value, diags, want)
+		}
+	}
+}

@@ -11,6 +11,18 @@ func (c *config) warnOnce(ctx context.Context, o *opened) {
 		defer c.dial.Watch(ctx, o.conn)()
 		c.warnOfNamesake(ctx, o)
 		o.warnOfDomain(ctx)
+		o.warnOfDeferrableKey(ctx)
+	}
+}
+
+// warnOfDeferrableKey does not refuse: such a table works until rows have to be staged.
+func (o *opened) warnOfDeferrableKey(ctx context.Context) {
+	if o.table == nil {
+		return
+	}
+	if remedy, _ := o.table.DeferrableKeyRemedy(ctx, o.conn); remedy != "" {
+		slog.Warn(fmt.Sprintf("%s has a deferrable key on _twg_record_id, so a row that is refused or repeated stops the sink. "+
+			"Another key keeps that column unique; run: %s", o.name, remedy))
 	}
 }
 
