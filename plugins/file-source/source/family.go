@@ -76,12 +76,16 @@ func (r *reader) familyOf(path string) family {
 }
 
 // isOfNamesake reports whether c fits a longer name beside the log at path: app-2-1.log is of app-2.log, not app.log.
+// Behind a link, c may also be that other log itself.
 func (r *reader) isOfNamesake(path string, c rotation) bool {
-	return slices.ContainsFunc(r.template.logsOf(filepath.Base(c.path)), func(log string) bool {
-		other := filepath.Join(filepath.Dir(path), log)
-		return len(other) > len(path) && r.root.matches(other) && exists(other)
-	})
+	dir, own := filepath.Split(path)
+	name := filepath.Base(c.path)
+	logs := r.template.logsOf(name)
+	return slices.ContainsFunc(logs, func(log string) bool { return len(log) > len(own) && r.isLog(dir+log) }) ||
+		len(logs) > 0 && r.isLog(dir+name) && behindLink(dir+name) == c.path
 }
+
+func (r *reader) isLog(path string) bool { return r.root.matches(path) && exists(path) }
 
 func exists(path string) bool {
 	_, err := os.Lstat(path)

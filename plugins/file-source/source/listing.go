@@ -13,14 +13,24 @@ type lister interface {
 }
 
 // listings are directories as they were when first asked for.
-type listings map[string][]os.DirEntry
+type listings map[string]*directory
 
-func (l listings) of(dir string) []os.DirEntry {
-	if _, ok := l[dir]; !ok {
-		l[dir], _ = os.ReadDir(dir)
+type directory struct {
+	entries      func() []os.DirEntry
+	rotationDirs []string
+}
+
+func (l listings) at(dir string) *directory {
+	if l[dir] == nil {
+		l[dir] = &directory{entries: sync.OnceValue(func() []os.DirEntry {
+			entries, _ := os.ReadDir(dir)
+			return entries
+		})}
 	}
 	return l[dir]
 }
+
+func (l listings) of(dir string) []os.DirEntry { return l.at(dir).entries() }
 
 func (l listings) named(dir string, f family) []rotation {
 	found, _ := f.among(l.of(dir), dir)

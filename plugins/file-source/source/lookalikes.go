@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/twg-io/twg/plugins/file-source/content"
 )
@@ -94,12 +95,12 @@ func (s *scanner) likelyLog(name string) (log, rotatedName string) {
 	return log, rotatedName
 }
 
-// guessLog takes a number or date from before the extension. web10.log is not of web1.log.
+// guessLog takes a number or date from before the extension.
 func (s *scanner) guessLog(name string) (log, rotatedName string) {
 	ext := path.Ext(plainName(name))
 	for _, separator := range []string{".", "-", "_", ""} {
 		for _, log := range (&template{middle: separator, tail: ext, ext: ext}).logsOf(name) {
-			if ext != "" && s.places[log] != nil && seriesOf(log) == "" && (separator != "" || !endsInDigit(strings.TrimSuffix(log, ext))) {
+			if ext != "" && s.places[log] != nil && seriesOf(log) == "" {
 				return log, "{stem}" + separator + "*" + ext
 			}
 		}
@@ -107,14 +108,20 @@ func (s *scanner) guessLog(name string) (log, rotatedName string) {
 	return "", ""
 }
 
-func endsInDigit(s string) bool { return strings.TrimRight(s, "0123456789") != s }
-
-// isRetired reports whether a file is compressed, or has not been written to since log was made.
+// isRetired reports whether a file is compressed, has not been written to since log was made, or may be its copy.
 func (s *scanner) isRetired(name, log string) bool {
 	if content.Compressed(name) || unexpanded.MatchString(name) {
 		return true
 	}
 	made, _ := originAt(s.root.join(log))
 	info, err := os.Lstat(s.root.join(name))
-	return err == nil && info.Size() > 0 && info.ModTime().UnixNano() <= made.born
+	if err != nil || info.Size() == 0 {
+		return false
+	}
+	return info.ModTime().UnixNano() <= made.born || s.wasWrittenAtOnce(name, info) && !info.ModTime().After(s.places[log].seen.mtime)
+}
+
+func (s *scanner) wasWrittenAtOnce(name string, info os.FileInfo) bool {
+	made, _ := originAt(s.root.join(name))
+	return info.ModTime().Sub(time.Unix(0, made.born)) < copyTime
 }

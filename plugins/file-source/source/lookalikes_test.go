@@ -14,6 +14,7 @@ func TestAFileThatLooksLikeARotationIsNamedOnce(t *testing.T) {
 		"in a dated one":       {"a.log 2026-01/a-01-31-2026-1.log.gz", logs, "rotated_dir to * and set rotated_name to {stem}-*.log"},
 		"in rotated_dir":       {"old/a.log.1 a.log", rotatedInto("old"), ""},
 		"in another directory": {"shop/a.log.1 a.log", logs, ""},
+		"copytruncate":         {"a.log a.1.log a.log", namedAs("a.log", "", ""), "to {stem}.*.log"},
 		"zip":                  {"a.log a.1.log.zip", logs, "with gzip"},
 		"xz":                   {"a.log a.log.1.xz", logs, "with gzip"},
 		"named":                {"a.1.log a.log", namedAs("a.log", "a.*.log", ""), ""},

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"path"
 	"regexp"
 	"strings"
 
@@ -69,15 +70,22 @@ func (s *scanner) logOf(name string) string {
 func (s *scanner) warnOfRepeats() {
 	for _, name := range s.added {
 		s.warnOfLink(name)
-		if s.set.Topic != "" && (strings.HasSuffix(name, ".log") || !content.Compressed(name) && len(s.template.logsOf(name)) > 0) {
-			continue // renamed, and so the same stream
-		}
 		for _, log := range s.logsOf(name) {
-			if live := s.places[log]; live != nil && !live.warned {
+			if live := s.places[log]; live != nil && !live.warned && !s.keepsItsStream(name, log) {
 				live.warned = true
 				s.log.Warn("the pattern matches a file and what looks like its rotated copy, so lines may be delivered again after each rotation; let it match the live file only, unless the program writes to both names", "file", log, "copy", name)
 			}
 		}
 	}
 	s.added = nil
+}
+
+// keepsItsStream reports whether name is log renamed, under a topic. A copy is made after its log.
+func (s *scanner) keepsItsStream(name, log string) bool {
+	if s.set.Topic == "" || s.set.byName() || path.Ext(name) != path.Ext(log) || content.Compressed(name) {
+		return false
+	}
+	own, _ := originAt(s.root.join(name))
+	live, _ := originAt(s.root.join(log))
+	return own.born <= live.born
 }

@@ -44,8 +44,8 @@ func TestRotationsOfAnyNameThatThePatternMatches(t *testing.T) {
 		add(t, path, "last\n")
 		move(t, dir, "a-1.log", "a-2.log")
 		move(t, dir, "a.log", "a-1.log")
-		put(t, dir, "a.log", "new\n")
 		put(t, dir, "a-20260131.log", "dated\n")
+		put(t, dir, "a.log", "new\n")
 		if h.open(dir, logs+`,"topic":"a"`).has("one", "two", "last", "new", "dated"); contains(h.said(), "WARN") {
 			t.Error(h.said())
 		}

@@ -10,9 +10,21 @@ import (
 )
 
 // rotationDirs are the directories in which rotation may have put the file at path:
-// its own, and rotated_dir.
-func (r *reader) rotationDirs(path string) []string {
+// its own, and rotated_dir. Logs that share listings share these too.
+func (r *reader) rotationDirs(path string, dirs lister) []string {
 	own := filepath.Dir(behindLink(path))
+	shared, ok := dirs.(listings)
+	if !ok {
+		return r.findRotationDirs(own)
+	}
+	d := shared.at(own)
+	if d.rotationDirs == nil {
+		d.rotationDirs = r.findRotationDirs(own)
+	}
+	return d.rotationDirs
+}
+
+func (r *reader) findRotationDirs(own string) []string {
 	dirs := []string{own}
 	for _, old := range r.oldDirs(own) {
 		if old, ok := r.otherDir(old, own); ok {
@@ -63,10 +75,18 @@ func (r *reader) fillIn(dir, name string) (found []string) {
 	return found
 }
 
-// labelledBy keeps apart the numbers of dated directories, each of which may count anew.
-func (r *reader) labelledBy(dir string, found []rotation) []rotation {
+// rotationsIn keeps apart the numbers of dated directories, each of which may count anew.
+// One with a matching log of its own has that log's rotations.
+func (r *reader) rotationsIn(dir, path string, dirs lister) []rotation {
+	found := dirs.named(dir, r.familyOf(path))
+	if len(found) == 0 || !strings.Contains(r.set.RotatedDir, "*") || dir == filepath.Dir(path) {
+		return found
+	}
+	if r.isLog(filepath.Join(dir, filepath.Base(path))) {
+		return nil
+	}
 	for i, c := range found {
-		if strings.Contains(r.set.RotatedDir, "*") && !c.isDated() {
+		if !c.isDated() {
 			found[i].label, found[i].unordered = dir+c.label, true
 		}
 	}

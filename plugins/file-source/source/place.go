@@ -164,7 +164,7 @@ func (s *scanner) find(f *file) (path string, now seen, ok bool) {
 	if s.set.byName() {
 		return s.findByContent(f)
 	}
-	for _, dir := range s.rotationDirs(f.path) {
+	for _, dir := range s.rotationDirs(f.path, s.listed) {
 		if path, now, ok = s.findIn(dir, f); ok {
 			break
 		}

@@ -65,10 +65,11 @@ func (r rotation) number() int {
 func (r *reader) rotationsOf(name string, dirs lister) (found []rotation) {
 	r.pulse.beat()
 	path := filepath.Clean(behindLink(name))
-	for _, dir := range r.rotationDirs(path) {
-		found = slices.Concat(found, r.labelledBy(dir, dirs.named(dir, r.familyOf(path))), formerTargets(name, path, dir, dirs))
+	for _, dir := range r.rotationDirs(path, dirs) {
+		found = append(found, r.rotationsIn(dir, path, dirs)...)
+		found = append(found, formerTargets(name, path, dir, dirs)...)
 	}
-	found = slices.DeleteFunc(found, func(o rotation) bool { return o.path == path || r.root.matches(o.path) || r.isOfNamesake(path, o) })
+	found = slices.DeleteFunc(found, func(o rotation) bool { return o.path == path || r.root.matches(o.path) || r.isOfNamesake(name, o) })
 	slices.SortStableFunc(found, newerFirst)
 	return found
 }

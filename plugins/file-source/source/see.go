@@ -54,7 +54,7 @@ func (s *scanner) placeOf(name string, now seen) *place {
 
 // rewritten ends the stream of a file that has another content now.
 func (s *scanner) rewritten(p *place) {
-	p.cut = sdk.Stream{}
+	p.cut, p.surveyed = sdk.Stream{}, false
 	if s.table.snapshot(p.file).cut {
 		p.cut = p.file.stream
 	}

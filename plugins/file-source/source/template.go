@@ -55,7 +55,7 @@ func checkTemplate(text string, parts []string, pattern string) error {
 	case unexpanded.MatchString(text):
 		return errors.New("twg cannot expand such files; have them compressed with gzip")
 	case len(parts) == 2 && strings.ContainsAny(path.Base(pattern), "*?[{"):
-		return errors.New("write {stem} or {name} to say whose rotation it is, or set pattern to one name")
+		return errors.New("set pattern to the log's name, even if path is a file; for several logs, write {stem} or {name}")
 	}
 	return nil
 }
@@ -83,10 +83,10 @@ func (t *template) around(log string) *affixes {
 		return nil
 	}
 	switch stem, ok := strings.CutSuffix(log, t.ext); {
-	case !ok:
-		return nil
 	case t.literal:
 		return &affixes{t.head, t.tail}
+	case !ok, t.runsIntoLabel(stem):
+		return nil
 	case t.labelFirst:
 		return &affixes{t.head, t.middle + stem + t.tail}
 	default:
@@ -117,8 +117,17 @@ func (t *template) stemAt(both string, i int) string {
 	if t.labelFirst {
 		stem, label = label, stem
 	}
-	if !ok || !isNumberOrDate(label) {
+	if !ok || !isNumberOrDate(label) || t.runsIntoLabel(stem) {
 		return ""
 	}
 	return stem
+}
+
+// runsIntoLabel reports whether nothing would divide a stem's digits from the label's: app10.log is not of app1.log.
+func (t *template) runsIntoLabel(stem string) bool {
+	trim := strings.TrimRight
+	if t.labelFirst {
+		trim = strings.TrimLeft
+	}
+	return t.middle == "" && trim(stem, "0123456789") != stem
 }

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -74,28 +75,46 @@ func TestRotationsThatTheSettingsName(t *testing.T) {
 }
 
 func TestLogsWithSimilarNamesKeepTheirOwnRotations(t *testing.T) {
-	scene(t, "after downtime", func(t *testing.T, h *host, dir string) {
-		settings := namedAs("*.???", "{stem}-*.log", "")
-		first, second := put(t, dir, "a.log", "a1\n"), put(t, dir, "a-2.log", "b1\n")
-		put(t, dir, "a.err", "e\n")
-		h.open(dir, settings).has("a1", "b1", "e")
-		h.close()
-		add(t, first, "a2\n")
-		rollOver(t, dir, "a.log", "a-1.log.gz", "a3")
-		add(t, second, "b2\n")
-		rollOver(t, dir, "a-2.log", "a-2-1.log.gz", "b3")
-		h.open(dir, settings).has("a1", "a2", "a3", "b1", "b2", "b3", "e")
-	})
+	for name, c := range map[string]struct{ path, other, rotation string }{
+		"a longer name":        {"/logs", "a-2.log", "a-2-1.log.gz"},
+		"behind links":         {"/links", "a-2.log", "a-2-1.log.gz"},
+		"another extension":    {"/logs", "a.err", "a.err.1"},
+		"in a dated directory": {"/logs", "2026-01/a.log", "2026-01/a-1.log.gz"},
+	} {
+		scene(t, name, func(t *testing.T, h *host, top string) {
+			dir, settings := top+"/logs", namedAs("**/*.???", "{stem}-*.log", "*")
+			first, second := put(t, dir, "a.log", "a1\n"), put(t, dir, c.other, "b1\n")
+			must(t, errors.Join(os.Mkdir(top+"/links", 0o755), os.Symlink(first, top+"/links/a.log"), os.Symlink(second, top+"/links/a-2.log")))
+			h.open(top+c.path, settings).has("a1", "b1")
+			h.close()
+			add(t, first, "a2\n")
+			rollOver(t, dir, "a.log", "a-1.log.gz", "a3")
+			add(t, second, "b2\n")
+			rollOver(t, dir, c.other, c.rotation, "b3")
+			if h.open(top+c.path, settings).has("a1", "a2", "a3", "b1", "b2", "b3"); contains(h.said(), "not read") {
+				t.Error(h.said())
+			}
+		})
+	}
 }
 
 func TestAPatternThatMatchesNamedRotations(t *testing.T) {
-	for topic, warns := range map[string]bool{"": true, "a": false} {
-		scene(t, "topic "+topic, func(t *testing.T, h *host, dir string) {
-			put(t, dir, "a.txt", "new\n")
-			put(t, dir, "a.1.txt", "old\n")
-			h.open(dir, namedAs("*.txt", "{stem}.*.txt", "")+`,"topic":"`+topic+`"`).has("old", "new")
-			if contains(h.said(), "delivered again") != warns {
-				t.Errorf("want a warning: %t\n%s", warns, h.said())
+	for name, c := range map[string]struct {
+		first, second, settings string
+		warns                   bool
+	}{
+		"renamed":       {"a.1.txt", "a.txt", "", true},
+		"under a topic": {"a.1.txt", "a.txt", `,"topic":"a"`, false},
+		"known by name": {"a.1.txt", "a.txt", `,"topic":"a","identity":"name"`, true},
+		"copied":        {"a.txt", "a.1.txt", `,"topic":"a"`, true},
+	} {
+		scene(t, name, func(t *testing.T, h *host, dir string) {
+			put(t, dir, c.first, "one\n")
+			nextTick(t)
+			put(t, dir, c.second, "two\n")
+			h.open(dir, namedAs("*.txt", "{stem}.*.txt", "")+c.settings).has("one", "two")
+			if contains(h.said(), "delivered again") != c.warns {
+				t.Errorf("want a warning: %t\n%s", c.warns, h.said())
 			}
 		})
 	}
@@ -106,6 +125,7 @@ func TestWhoseRotationANameMayBe(t *testing.T) {
 		{"{stem}-*.log", "d/a-2-1.log.gz", "d/a.log d/a-2.log"},
 		{"{stem}-*.log", "a-errors.log", ""},
 		{"{stem}-*.log", "a-1.txt", ""},
+		{"{stem}*.log", "a10.log", "a.log"},
 		{"old-*_{name}", "old-2026_a.txt", "a.txt"},
 	} {
 		template, err := parseTemplate(c[0], "*")
@@ -114,4 +134,16 @@ func TestWhoseRotationANameMayBe(t *testing.T) {
 			t.Errorf("%s as %s: %q, want %q", c[1], c[0], got, c[2])
 		}
 	}
+}
+
+func TestAMatchingRotationHasNoRotationsOfItsOwn(t *testing.T) {
+	scene(t, "a1.log and a10.log.gz", func(t *testing.T, h *host, dir string) {
+		path, settings := put(t, dir, "a.log", "one\n"), namedAs("*.log", "{stem}*.log", "")+`,"topic":"a"`
+		h.open(dir, settings).has("one")
+		h.close()
+		add(t, path, "last\n")
+		rollOver(t, dir, "a.log", "a10.log.gz", "middle")
+		rollOver(t, dir, "a.log", "a1.log", "new")
+		h.open(dir, settings).has("one", "last", "middle", "new")
+	})
 }
