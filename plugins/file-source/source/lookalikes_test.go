@@ -38,3 +38,15 @@ func TestAFileThatLooksLikeARotationIsNamedOnce(t *testing.T) {
 		})
 	}
 }
+
+func TestACopyWithAnUnknownNameIsNamedWhileRunning(t *testing.T) {
+	scene(t, "after the truncation", func(t *testing.T, h *host, dir string) {
+		put(t, dir, "a.log", "first\n")
+		h.open(dir, namedAs("a.log", "", "")).has("first")
+		put(t, dir, "a.1.log", "first\n")
+		put(t, dir, "a.log", "new\n")
+		if elapse(2 * schemesEvery); !contains(h.said(), "to {stem}.*.log") {
+			t.Errorf("no advice:\n%s", h.said())
+		}
+	})
+}

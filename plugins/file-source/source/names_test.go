@@ -20,6 +20,7 @@ func TestRotationsWithADateBeforeTheExtension(t *testing.T) {
 					move(t, dir, "a.log", fmt.Sprintf(scheme, i))
 					put(t, dir, "a.log", line)
 				}
+				nextTick(t)
 				put(t, dir, "a-1.log", "of another program\n")
 				if strings.HasSuffix(when, "stopped") {
 					h.open(dir, onlyTheLog)
