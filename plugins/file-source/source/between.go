@@ -78,7 +78,16 @@ func (s *scanner) cameBetween(n succession, c rotation, old *rotation) bool {
 	case old == nil:
 		return !s.beginsAsOld(n, c)
 	}
-	return c.mayFollow(*old) && (content.Compressed(old.path) || !content.Compressed(c.path))
+	return c.mayFollow(*old) && (content.Compressed(old.path) || !content.Compressed(c.path) || s.isNewArchive(n, c, *old))
+}
+
+// isNewArchive tells c from an earlier rotation that has only now been compressed, as by delaycompress.
+func (s *scanner) isNewArchive(n succession, c, old rotation) bool {
+	if old.isNamedAfter(c) {
+		return false
+	}
+	f := s.archiveAs(n.old.name, c)
+	return f != nil && !n.next.heads.has(f.stream)
 }
 
 // unseen are the rotations that may have been written since the last look, and are not followed.

@@ -144,3 +144,29 @@ func TestArchivesOfWhatNoLookHasSeenAreNamed(t *testing.T) {
 		})
 	}
 }
+
+func TestHistoryThatARotationCompressesIsNotRead(t *testing.T) {
+	for name, c := range map[string]struct {
+		format string
+		files  int
+	}{
+		"unordered":         {"a-%02d012026.log", 1},
+		"dated, not recent": {"a.log-20260101.%d", recentRotations + 1},
+	} {
+		scene(t, name, func(t *testing.T, h *host, dir string) {
+			for i := 1; i <= c.files; i++ {
+				put(t, dir, fmt.Sprintf(c.format, i), fmt.Sprintln("history", i))
+				nextTick(t)
+			}
+			put(t, dir, "a.log", "one\n")
+			h.open(dir, namedAs("a.log", "{stem}-*.log", "")).has("one")
+			before, oldest := h.said(), fmt.Sprintf(c.format, 1)
+			rollOver(t, dir, "a.log", fmt.Sprintf(c.format, c.files+1), "two")
+			put(t, dir, oldest+".gz", gz(t, "history 1\n"))
+			must(t, os.Remove(dir+"/"+oldest))
+			if h.has("one", "two"); contains(h.said()[len(before):], "WARN") {
+				t.Error(h.said())
+			}
+		})
+	}
+}

@@ -43,6 +43,8 @@ func TestRotationsThatTheSettingsName(t *testing.T) {
 		{"a.log.0", "a.log.*", "", "a.log.3 a.log.2 a.log.1"},
 		{"current", "@*.s", "", "@400000006957a1f00000000a.s @400000006957a1f10000000a.s @400000006957a1f20000000a.s"},
 		{"a.log", "", "*", "2026-01/a-2026-01-30.log 2026-01/a-2026-01-31.log.gz 2026-02/a-2026-02-01.log"},
+		{"a.log", "", "*", "2026-01-29/a.log 2026-01-30/a.log 2026-01-31/a.log.gz"},
+		{"a.log", "{stem}-*.log", "", "a-31122025.log a-01012026.log a-02012026.log.gz"},
 		{"a.log", "", "*", "2026-01-29/a.log 2026-01-30/a.log.gz 2026-01-31/a.log.gz"},
 		{"a.log", "{stem}.*.log", "old/y*/*", "old/y2025/12/a.1.log old/y2025/12/a.2.log.gz old/y2026/01/a.2.log"},
 	} {
