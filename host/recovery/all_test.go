@@ -88,3 +88,37 @@ func TestAllRebuildsBothSidesOfAHoleInRaw(t *testing.T) {
 		rebuild(90)
 	})
 }
+
+// unclaimable is a store that refuses all claims.
+type unclaimable struct {
+	sdk.RecoveryStore
+	err error
+}
+
+func (s unclaimable) ClaimWindow(context.Context, sdk.WindowClaim) (*sdk.RecoveryWindow, error) {
+	return nil, s.err
+}
+
+func TestAllWithoutTheRightToClaim(t *testing.T) {
+	taken, denied := errors.New("another host rebuilds"), sdk.Errorf(sdk.KindFatal, "claim", "permission denied")
+	down := errors.New("the secondary is down")
+	for name, c := range map[string]struct {
+		held               int64
+		claim, check, want error
+	}{
+		"nothing is missing":   {100, taken, nil, nil},
+		"a row is missing":     {99, taken, nil, taken},
+		"the check fails":      {100, taken, down, down},
+		"the refusal is final": {100, denied, nil, denied},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			store := newTable(1, 100)
+			store.hold(copyLane, store.streams[0], coverage.Interval{Next: c.held})
+			w, _ := newWorker(t, store, func(*sdk.Span) sdk.OutcomeKind { return sdk.Durable })
+			w.cfg.Store, w.cfg.Check = unclaimable{store, c.claim}, func(context.Context) error { return c.check }
+			if _, err := w.All(t.Context()); !errors.Is(err, c.want) {
+				t.Errorf("%s: %v, want %v", name, err, c.want)
+			}
+		})
+	}
+}

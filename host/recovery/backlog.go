@@ -35,6 +35,8 @@ type Backlog struct {
 // Known reports whether the counts of what is missing can be relied on.
 func (b Backlog) Known() bool { return !b.At.IsZero() }
 
+func (b Backlog) isEmpty() bool { return b.Known() && b.Positions == 0 && b.Windows == 0 }
+
 // Lag is how far a sink is behind raw, in positions.
 func (b Backlog) Lag() int64 { return b.Positions + b.Live }
 

@@ -25,6 +25,9 @@ func (r *Worker) claim(ctx context.Context) (*sdk.RecoveryWindow, error) {
 	c := sdk.WindowClaim{Lane: r.cfg.Lane, Holder: r.cfg.Owner, TTL: r.cfg.LeaseTTL}
 	faultpoint.Hit("claim")
 	w, err := r.cfg.Store.ClaimWindow(ctx, c)
+	if err != nil && ctx.Err() == nil && sdk.KindOf(err) == sdk.KindRetryable && r.Backlog().isEmpty() {
+		return nil, nil // a Parquet directory lets only one host claim
+	}
 	if err != nil || w != nil {
 		return w, err
 	}
