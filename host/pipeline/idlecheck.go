@@ -16,23 +16,36 @@ const (
 	longestIdleCheck = time.Hour
 )
 
+// idlePace doubles the time between the checks of a sink that is not written to.
+type idlePace struct {
+	writes    uint64
+	idle, due time.Duration // since the last write
+}
+
+// tick lets firstIdleCheck pass, and reports whether a check is due.
+func (p *idlePace) tick(writes uint64) bool {
+	p.idle += firstIdleCheck
+	if writes != p.writes {
+		*p = idlePace{writes: writes, due: firstIdleCheck}
+	}
+	return p.idle >= p.due
+}
+
+func (p *idlePace) checked() { p.due = p.idle + min(p.idle, longestIdleCheck) }
+
 // checkWhileIdle also checks a busy session once, for the floors that went with the one before.
 func (p *Pipeline) checkWhileIdle(ctx context.Context, ses *session) {
-	var idle, due time.Duration
-	var seen uint64
+	var pace idlePace
 	for checked := false; p.store != nil && pause(ctx, firstIdleCheck); {
-		idle += firstIdleCheck
-		if n := ses.durables.Load(); n != seen {
-			seen, idle, due = n, 0, firstIdleCheck
-		}
-		if checked && idle < due {
+		if !pace.tick(ses.durables.Load()) && checked {
 			continue
 		}
 		if err := p.checkStore(ctx, ses); err != nil {
 			p.log.Debug("check what the sink holds", "error", err) // nothing waits for it
 			continue
 		}
-		checked, due = true, idle+min(idle, longestIdleCheck)
+		pace.checked()
+		checked = true
 	}
 }
 

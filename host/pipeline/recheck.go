@@ -54,26 +54,19 @@ func (sec *secondaries) delivered(i int) (n int64) {
 	return n
 }
 
-// recheckPace decides when an idle secondary is checked.
+// recheckPace is an idlePace that begins with a write, rests after slow checks, and ends.
 type recheckPace struct {
-	delivered  int64
-	idle, due  time.Duration // since the last write; due is zero if no check is to come
+	idlePace
 	took, rest time.Duration // of the last check
 }
 
-// tick lets firstIdleCheck pass, and reports whether a check is due.
 func (p *recheckPace) tick(delivered int64) bool {
-	p.idle, p.rest = p.idle+firstIdleCheck, p.rest-firstIdleCheck
-	if delivered != p.delivered {
-		p.delivered, p.idle, p.due = delivered, 0, firstIdleCheck
-	}
-	return p.due > 0 && p.idle >= p.due && p.rest <= 0
+	p.rest -= firstIdleCheck
+	return p.idlePace.tick(uint64(delivered)) && delivered > 0 && p.due < 2*recovery.CheckEvery && p.rest <= 0
 }
 
 // checked goes by the quicker of two checks, because one may have waited for a connection.
 func (p *recheckPace) checked(took time.Duration) {
+	p.idlePace.checked()
 	p.took, p.rest = took, min(restPerCheck*min(took, p.took), recovery.CheckEvery)
-	if p.due = 2 * p.idle; p.idle >= recovery.CheckEvery {
-		p.due = 0
-	}
 }

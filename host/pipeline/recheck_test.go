@@ -3,9 +3,12 @@ package pipeline
 import (
 	"context"
 	"slices"
+	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"github.com/twg-io/twg/host/recovery"
+	"github.com/twg-io/twg/sdk"
 )
 
 func TestAnIdleSecondaryIsRefilledAfterAFailover(t *testing.T) {
@@ -56,15 +59,34 @@ func TestRecheckPace(t *testing.T) {
 	}
 }
 
+// silentStore stops answering once it is told to.
+type silentStore struct {
+	*fakeSink
+	silent  atomic.Bool
+	waiting atomic.Int32
+}
+
+func (s *silentStore) Coverage(ctx context.Context, lane string, streams []sdk.Stream) ([]sdk.StreamCoverage, error) {
+	if !s.silent.Load() {
+		return s.fakeSink.Coverage(ctx, lane, streams)
+	}
+	s.waiting.Add(1)
+	defer s.waiting.Add(-1)
+	<-ctx.Done()
+	return nil, ctx.Err()
+}
+
 func TestChecksOfASecondaryTakeTurns(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		check := oneAtATime(func(ctx context.Context) error { <-ctx.Done(); return nil })
-		go func() { _ = check(t.Context()) }()
-		synctest.Wait()
-		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
-		defer cancel()
-		if check(ctx) == nil {
-			t.Error("two ran at once")
+	inBothModes(t, func(t *testing.T, table *fakeTable) {
+		store := &silentStore{fakeSink: &table.fakeSink}
+		c := behindRaw(newTopic(1, 30), newFakeRaw(), table, table.tables(t, everyTenth, 100), RoleBoth)
+		c.Secondaries[0].Sink, c.Secondaries[0].Recovery = store, store
+		launch(t, c)
+		elapse(30 * time.Second)
+		store.silent.Store(true)
+		elapse(recovery.CheckEvery)
+		if n := store.waiting.Load(); n != 1 {
+			t.Errorf("%d checks are under way, want 1", n)
 		}
 	})
 }
