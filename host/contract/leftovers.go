@@ -80,6 +80,6 @@ func (l *leftovers) noteNew(parent *slot, name string) {
 	const longest = 200
 	if name = name[:min(len(name), longest)]; len(l.names) < maxNewFields && !parent.reported[name] {
 		parent.reported[strings.Clone(name)] = true
-		l.names = append(l.names, printable(parent.pointer+"/"+escapeStep.Replace(name)))
+		l.names = append(l.names, printable(parent.pointer+value.Pointer(name)))
 	}
 }

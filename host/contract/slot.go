@@ -40,7 +40,7 @@ func newSlot(name, pointer string) *slot {
 func (s *slot) at(path ...string) *slot {
 	for _, name := range path {
 		if s.byName[name] == nil {
-			s.byName[name] = newSlot(name, s.pointer+"/"+escapeStep.Replace(name))
+			s.byName[name] = newSlot(name, s.pointer+value.Pointer(name))
 			s.children = append(s.children, s.byName[name])
 		}
 		s = s.byName[name]

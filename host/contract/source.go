@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/twg-io/twg/host/contract/spec"
+	"github.com/twg-io/twg/host/contract/value"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -64,23 +65,10 @@ func parseSource(from string) (source, error) {
 	case known && o != fromHeader && !hasRest:
 		return source{origin: o}, nil
 	case known && o < fromHeader && pointer.MatchString(rest):
-		return source{o, steps(rest)}, nil
+		return source{o, value.Path(rest)}, nil
 	}
 	return source{}, errors.New("write a JSON pointer such as /address/city, or value, key, key:/id, " +
 		"envelope:/op, header:name, topic, partition, position, timestamp, window_start or window_end")
-}
-
-var (
-	unescapeStep = strings.NewReplacer("~1", "/", "~0", "~")
-	escapeStep   = strings.NewReplacer("/", "~1", "~", "~0")
-)
-
-func steps(pointer string) []string {
-	path := strings.Split(pointer[1:], "/")
-	for i, step := range path {
-		path[i] = unescapeStep.Replace(step)
-	}
-	return path
 }
 
 // inTable reports that s is in a row of Debezium's source table, not in what Debezium says of it.

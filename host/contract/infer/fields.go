@@ -30,14 +30,7 @@ type field struct {
 
 func (f *field) inValue() bool { return f.origin == "" }
 
-var pointerEscapes = strings.NewReplacer("~", "~0", "/", "~1")
-
-func (f *field) pointer() (p string) {
-	for _, step := range f.path {
-		p += "/" + pointerEscapes.Replace(step)
-	}
-	return p
-}
+func (f *field) pointer() string { return value.Pointer(f.path...) }
 
 func (f *field) from() string {
 	switch {

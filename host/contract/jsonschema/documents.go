@@ -103,21 +103,16 @@ func (d *documents) find(from *resource, ref string) (_ *resource, first error) 
 	return nil, first
 }
 
-var pointerEscapes = strings.NewReplacer("~1", "/", "~0", "~")
-
 // at falls back on the document, since some generators give every property an $id.
 func (r *resource) at(fragment string) value.Value {
-	steps := strings.Split(fragment, "/")
-	if steps[0] != "" {
+	if fragment != "" && fragment[0] != '/' {
 		return r.anchors[fragment]
 	}
-	for i, step := range steps {
-		steps[i] = pointerEscapes.Replace(step)
-	}
-	if found := r.root.At(steps[1:]); found != nil {
+	steps := value.Path(fragment)
+	if found := r.root.At(steps); found != nil {
 		return found
 	}
-	return r.document.At(steps[1:])
+	return r.document.At(steps)
 }
 
 // resolve keeps a path relative if base is.

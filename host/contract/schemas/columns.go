@@ -7,6 +7,7 @@ import (
 
 	"github.com/twg-io/twg/host/contract"
 	"github.com/twg-io/twg/host/contract/spec"
+	"github.com/twg-io/twg/host/contract/value"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -65,7 +66,7 @@ func columns(c spec.Contract, whole sdk.Column) ([]spec.Column, error) {
 func unreserved(f, in sdk.Column) spec.Column {
 	c := spec.Column{Column: f}
 	if f.Name == contract.OtherColumn || strings.HasPrefix(strings.ToLower(f.Name), "_twg_") {
-		c.From = "/" + strings.NewReplacer("~", "~0", "/", "~1").Replace(f.Name)
+		c.From = value.Pointer(f.Name)
 		for fieldOf(in, c.Name) != nil {
 			c.Name = "field_" + c.Name
 		}
