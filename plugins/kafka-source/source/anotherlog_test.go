@@ -32,7 +32,7 @@ func TestLeaderThatDoesNotKnowTheLastEpoch(t *testing.T) {
 			got := "waits"
 			if p, _ := r.withinBounds(x, c.from); p.gap != nil && p.gap.Available == 0 {
 				got = "gap"
-			} else if p.epochs != nil && *p.epochs == nil && p.next == next && x.epochs == nil {
+			} else if p.past != nil && p.past.epochs == nil && p.next == next && x.epochs == nil {
 				got = "forgets"
 			}
 			if got != c.want {

@@ -2,11 +2,7 @@ package source
 
 import (
 	"context"
-	"errors"
 	"fmt"
-
-	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/twg-io/twg/plugins/kafka-source/recordbatch"
 )
@@ -20,30 +16,6 @@ func (r *reader) compactedFrom(ctx context.Context, x *run, from int64) (bool, e
 	}
 	b, _, err := recordbatch.Split(batches)
 	return err == nil && b.First >= x.next, nil
-}
-
-// firstBatch fetches without a check of the epochs. It returns nothing outside the log.
-func (r *reader) firstBatch(ctx context.Context, x *run, from int64) ([]byte, error) {
-	l, ok := r.cluster.leader(x)
-	if !ok {
-		return nil, errors.New("no leader is known")
-	}
-	req := r.fetchRequest([]*run{x}, 1)
-	req.Rack, req.MaxWaitMillis = "", 0
-	req.Topics[0].Partitions[0].FetchOffset, req.Topics[0].Partitions[0].LastFetchedEpoch = from, -1
-	resp, err := r.client.Broker(int(l.broker)).Request(ctx, versioned(req))
-	if err != nil {
-		return nil, err
-	}
-	fetched := resp.(*kmsg.FetchResponse)
-	if len(fetched.Topics) == 0 || len(fetched.Topics[0].Partitions) == 0 {
-		return nil, fmt.Errorf("the broker's answer leaves it out (error code %d)", fetched.ErrorCode)
-	}
-	p := fetched.Topics[0].Partitions[0]
-	if p.ErrorCode == kerr.OffsetOutOfRange.Code {
-		return nil, nil
-	}
-	return p.RecordBatches, kerr.ErrorForCode(p.ErrorCode)
 }
 
 // forgetEpochs moves x to next without what it knows of the records below, and has the stored cursor emptied.

@@ -2,6 +2,7 @@ package source
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -30,8 +31,8 @@ func TestCursors(t *testing.T) {
 	second := b.epoch("t")
 	h.wantCursors(fmt.Sprintf(`[4 {"twg":1,"epochs":[[%d,4]]} 10 {"twg":1,"epochs":[[%d,4],[%d,10]]}]`, first, first, second))
 
+	newest := h.lastCursor()
 	h.forgetCursors()
-	newest := history{{first, 4}, {second, 10}}.token()
 	if err := h.startAs(sdk.Start{Stream: s, Run: newRun(), Position: 15, Cursor: newest}); err != nil {
 		t.Fatal(err)
 	}
@@ -62,13 +63,20 @@ func (h *host) forgetCursors() {
 	h.cursors = nil
 }
 
+func (h *host) lastCursor() []byte {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.cursors[len(h.cursors)-1].Token
+}
+
+// wantCursors leaves out the landmarks, which go by the clock.
 func (h *host) wantCursors(want string) {
 	h.t.Helper()
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	var got []string
 	for _, c := range h.cursors {
-		got = append(got, fmt.Sprintf("%d %s", c.Position, c.Token))
+		got = append(got, fmt.Sprintf("%d %s", c.Position, regexp.MustCompile(`,"landmarks":[^}]*`).ReplaceAll(c.Token, nil)))
 	}
 	if fmt.Sprint(got) != want {
 		h.t.Errorf("cursors %v, want %s", got, want)

@@ -8,8 +8,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"github.com/twg-io/twg/sdk"
 )
 
 // epochEnd is where a leader's log leaves an epoch: the largest that it has up
@@ -35,7 +33,7 @@ func (r *reader) diverged(ctx context.Context, x *run, first epochEnd) (part, bo
 		r.wantMetadata()
 		return part{}, false
 	}
-	return r.gapAt(x, at, sdk.GapDiverged, "the broker's log was cut and filled anew from there on")
+	return r.cutOrForked(ctx, x, at)
 }
 
 var noCut = epochEnd{-1, -1}

@@ -48,7 +48,7 @@ func tableAt(t *testing.T, fetched, durable int64) *table {
 	tab, s := newTable(), modelStream(0, 1)
 	tab.assign(only(0))
 	tab.announce(partition{"t", 0}, 1, s, [16]byte{1}, 1)
-	if err := tab.start([]sdk.Start{{Stream: s, Run: 1}}, make([]history, 1)); err != nil {
+	if err := tab.start([]sdk.Start{{Stream: s, Run: 1}}, make([]past, 1)); err != nil {
 		t.Fatal(err)
 	}
 	tab.progress(tab.runs[1], fetched, nil)

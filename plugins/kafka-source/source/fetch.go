@@ -28,8 +28,8 @@ type part struct {
 	aborted []kmsg.FetchResponseTopicPartitionAbortedTransaction
 	gap     *sdk.Gap
 	halt    error
-	// epochs, if set, takes the place of the stored cursor.
-	epochs *history
+	// past, if set, takes the place of the stored cursor.
+	past *past
 }
 
 // fetchFrom fetches from one broker what it leads, as long as ctx lives. One
@@ -128,7 +128,7 @@ func (r *reader) fetch(ctx context.Context, broker int32, runs []*run, bytes int
 	if err := kerr.ErrorForCode(fetched.ErrorCode); err != nil {
 		return chunk{}, err
 	}
-	return r.readResponse(ctx, fetched, runs), nil
+	return r.readResponse(ctx, broker, fetched, runs), nil
 }
 
 func (r *reader) fetchRequest(runs []*run, bytes int64) *kmsg.FetchRequest {

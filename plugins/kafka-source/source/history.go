@@ -1,11 +1,5 @@
 package source
 
-import (
-	"encoding/json"
-	"errors"
-	"fmt"
-)
-
 // history says which leader epochs the records of a stream have: each entry's
 // from its position on. What was before the first entry is not known. Entries
 // ascend in both; histories share no memory that is written.
@@ -45,42 +39,4 @@ func (h history) below(position int64) history {
 		h = h[:len(h)-1]
 	}
 	return h
-}
-
-// token is a history as it stands in a cursor, as JSON.
-type token struct {
-	Version int        `json:"twg"`
-	Epochs  [][2]int64 `json:"epochs"` // epoch, first position
-}
-
-func (h history) token() []byte {
-	t := token{Version: 1}
-	for _, e := range h {
-		t.Epochs = append(t.Epochs, [2]int64{int64(e.epoch), e.from})
-	}
-	b, err := json.Marshal(t)
-	if err != nil {
-		panic(err) // numbers always marshal
-	}
-	return b
-}
-
-// parseHistory reads what token has written.
-func parseHistory(b []byte) (history, error) {
-	var t token
-	if err := json.Unmarshal(b, &t); err != nil {
-		return nil, fmt.Errorf("read cursor: %w", err)
-	}
-	if t.Version != 1 {
-		return nil, fmt.Errorf("read cursor: version %d is not known", t.Version)
-	}
-	var h history
-	for _, e := range t.Epochs {
-		epoch, from := int32(e[0]), e[1]
-		if int64(epoch) != e[0] || epoch <= h.last() || from < 0 || len(h) > 0 && from <= h[len(h)-1].from || len(h) == maxHistory {
-			return nil, errors.New("read cursor: its epochs do not ascend")
-		}
-		h = append(h, epochFrom{epoch, from})
-	}
-	return h, nil
 }

@@ -9,6 +9,9 @@ import (
 	"pgregory.net/rapid"
 )
 
+// token is a cursor without landmarks, as earlier releases stored them.
+func (h history) token() []byte { return past{epochs: h}.token() }
+
 func TestHistory(t *testing.T) {
 	var h history
 	for i := range int64(maxHistory + 5) {
@@ -31,19 +34,20 @@ func TestHistory(t *testing.T) {
 	if got := string(history{{3, 0}, {5, 120}}.token()); got != `{"twg":1,"epochs":[[3,0],[5,120]]}` {
 		t.Errorf("token %s", got)
 	}
-	got, err := parseHistory(h.token())
-	if err != nil || !slices.Equal(got, h) {
+	got, err := parsePast(h.token())
+	if err != nil || !slices.Equal(got.epochs, h) {
 		t.Errorf("read back as %v (%v)", got, err)
 	}
 }
 
 // FuzzHistory: what is read from a cursor ascends, and is written as it was.
 func FuzzHistory(f *testing.F) {
-	for _, s := range []string{"", "{}", `{"twg":1}`, `{"twg":1,"epochs":[[3,0],[5,120]]}`, `{"twg":2,"epochs":[]}`, `{"twg":1,"epochs":[[5,0],[3,1]]}`, `{"twg":1,"epochs":[[1,4],[2,4]]}`, `{"twg":1,"epochs":[[99999999999,4]]}`} {
+	for _, s := range []string{"", "{}", `{"twg":1}`, `{"twg":1,"epochs":[[3,0],[5,120]]}`, `{"twg":1,"epochs":[[3,0]],"landmarks":[[0,-1]]}`, `{"twg":2,"epochs":[]}`, `{"twg":1,"epochs":[[5,0],[3,1]]}`, `{"twg":1,"epochs":[[1,4],[2,4]]}`, `{"twg":1,"epochs":[[99999999999,4]]}`} {
 		f.Add([]byte(s))
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
-		h, err := parseHistory(b)
+		p, err := parsePast(b)
+		h := p.epochs
 		if err != nil && h != nil {
 			t.Fatalf("%q: %v and %v", b, h, err)
 		}
@@ -52,7 +56,7 @@ func FuzzHistory(f *testing.F) {
 				t.Fatalf("%q became %v", b, h)
 			}
 		}
-		if again, err := parseHistory(h.token()); err != nil || !slices.Equal(again, h) {
+		if again, err := parsePast(p.token()); err != nil || !slices.Equal(again.epochs, h) || !slices.Equal(again.landmarks, p.landmarks) {
 			t.Fatalf("%v was read back as %v (%v)", h, again, err)
 		}
 	})

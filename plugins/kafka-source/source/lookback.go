@@ -93,6 +93,9 @@ func (r *reader) readBack(x *run, p *kmsg.FetchResponseTopicPartition, crowded b
 	b, _, err := recordbatch.Read(p.RecordBatches)
 	if err == nil && x.follows(&b) {
 		cursor := r.replaceEpochs(x, x.next, history{{b.LeaderEpoch, b.First}})
+		if m, _ := r.landmarkIn(p.RecordBatches, b.First); m != nil && !b.Control() {
+			cursor.past.landmarks = landmarks{*m}
+		}
 		x.back.found = true
 		r.noteTransaction(x, p)
 		r.lookedBackMS.Store(r.table.now().UnixMilli())

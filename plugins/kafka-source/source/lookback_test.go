@@ -141,7 +141,7 @@ func TestLookBackGivesUpOnAQuota(t *testing.T) {
 		"while others get through": {time.Hour, began.Add(time.Hour - time.Second), lookBackTries},
 	} {
 		x := &run{next: 10}
-		x.beginWith(nil)
+		x.beginWith(past{})
 		for _, now := range []time.Time{began, began.Add(c.after)} {
 			x.back.due = true
 			x.fetchOffset()

@@ -30,6 +30,9 @@ type reader struct {
 	queued  atomic.Int64        // chunks that wait for the sender
 	large   *semaphore.Weighted // see fetchOnce
 	waits   waits
+	dials   dials
+	// expanding lets one landmark's batch be expanded at a time.
+	expanding sync.Mutex
 	// client is there once connected is set, which is before any stream is offered.
 	client    *kgo.Client
 	connected atomic.Bool
@@ -129,7 +132,7 @@ func (r *reader) Start(_ context.Context, starts []sdk.Start) error {
 			return sdk.Errorf(sdk.KindFatal, "start "+s.Stream.String(), "%d is not a position", s.Position)
 		}
 	}
-	if err := r.table.start(starts, r.histories(starts)); err != nil {
+	if err := r.table.start(starts, r.pasts(starts)); err != nil {
 		return err
 	}
 	if r.table.anyRun(r.leaderless) {
@@ -139,20 +142,20 @@ func (r *reader) Start(_ context.Context, starts []sdk.Start) error {
 	return nil
 }
 
-// histories reads the starts' cursors. A stream without one that can be read
+// pasts reads the starts' cursors. A stream without one that can be read
 // starts all the same; only that its log was cut while nobody read it would not
 // be noticed.
-func (r *reader) histories(starts []sdk.Start) []history {
-	out := make([]history, len(starts))
+func (r *reader) pasts(starts []sdk.Start) []past {
+	out := make([]past, len(starts))
 	for i, s := range starts {
 		if s.Cursor == nil {
 			continue
 		}
-		h, err := parseHistory(s.Cursor)
+		p, err := parsePast(s.Cursor)
 		if err != nil {
 			r.log.Warn("starting without a cursor", "stream", s.Stream.String(), "position", s.Position, "error", err)
 		}
-		out[i] = h.below(s.Position)
+		out[i] = p.below(s.Position)
 	}
 	return out
 }

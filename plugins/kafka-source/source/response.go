@@ -13,7 +13,7 @@ import (
 )
 
 // readResponse sorts a Fetch response by runs and notes where each goes on.
-func (r *reader) readResponse(ctx context.Context, resp *kmsg.FetchResponse, runs []*run) chunk {
+func (r *reader) readResponse(ctx context.Context, broker int32, resp *kmsg.FetchResponse, runs []*run) chunk {
 	var c chunk
 	c.throttled = time.Now().Add(time.Duration(resp.ThrottleMillis) * time.Millisecond)
 	byTopic, total := indexResponse(resp)
@@ -22,6 +22,7 @@ func (r *reader) readResponse(ctx context.Context, resp *kmsg.FetchResponse, run
 		return c
 	}
 	crowded := false
+	in := &inspection{reader: r, over: link{broker, r.dials.to(broker).Load()}, version: resp.Version, runs: runs}
 	for _, x := range runs {
 		p := byTopic[partition{string(x.topicID[:]), x.stream.Partition}]
 		if p == nil {
@@ -36,7 +37,7 @@ func (r *reader) readResponse(ctx context.Context, resp *kmsg.FetchResponse, run
 			}
 			continue
 		}
-		if got, ok := r.readPartition(ctx, x, p, resp.Version, total, crowded); ok {
+		if got, ok := r.readPartition(ctx, x, p, in, total, crowded); ok {
 			c.parts = append(c.parts, got)
 		}
 		crowded = crowded || len(p.RecordBatches) > 0
@@ -72,7 +73,7 @@ func responseKey(t *kmsg.FetchResponseTopic, p int32) partition {
 
 // readPartition takes what a response says of one run; false: nothing that
 // the sender has to know.
-func (r *reader) readPartition(ctx context.Context, x *run, p *kmsg.FetchResponseTopicPartition, version int16, total int, crowded bool) (part, bool) {
+func (r *reader) readPartition(ctx context.Context, x *run, p *kmsg.FetchResponseTopicPartition, in *inspection, total int, crowded bool) (part, bool) {
 	if x.back.asked {
 		return r.readBack(x, p, crowded)
 	}
@@ -84,7 +85,7 @@ func (r *reader) readPartition(ctx context.Context, x *run, p *kmsg.FetchRespons
 	} else {
 		x.refusedSince = time.Time{}
 	}
-	if err == nil && version < firstFetchWithCuts {
+	if err == nil && in.version < firstFetchWithCuts {
 		cut, err = r.askForCut(ctx, x)
 	}
 	switch {
@@ -100,18 +101,27 @@ func (r *reader) readPartition(ctx context.Context, x *run, p *kmsg.FetchRespons
 		return r.diverged(ctx, x, cut)
 	case outside:
 		return r.outOfRange(ctx, x)
-	case len(p.RecordBatches) > 0:
-		return r.readBatches(x, p, len(p.RecordBatches) == total)
-	case p.PreferredReadReplica >= 0 && r.set.Rack != "":
+	case len(p.RecordBatches) == 0 && p.PreferredReadReplica >= 0 && r.set.Rack != "":
 		r.redirected(x, p)
 	default:
-		if total == 0 || p.LastStableOffset <= x.next { // else it only had no room
-			r.waits.end(x.subject(waitFetch))
+		if instead, objects := in.objects(ctx, x, p.LogStartOffset); objects {
+			return instead, instead.gap != nil
 		}
-		x.passedOver = total > 0 && !crowded && p.LastStableOffset > x.next
-		return r.readEmpty(ctx, x, p, total == 0)
+		return r.readContinuation(ctx, x, p, total, crowded)
 	}
 	return part{}, false
+}
+
+// readContinuation takes an answer from a log that continues what was read.
+func (r *reader) readContinuation(ctx context.Context, x *run, p *kmsg.FetchResponseTopicPartition, total int, crowded bool) (part, bool) {
+	if len(p.RecordBatches) > 0 {
+		return r.readBatches(x, p, len(p.RecordBatches) == total)
+	}
+	if total == 0 || p.LastStableOffset <= x.next { // else it only had no room
+		r.waits.end(x.subject(waitFetch))
+	}
+	x.passedOver = total > 0 && !crowded && p.LastStableOffset > x.next
+	return r.readEmpty(ctx, x, p, total == 0)
 }
 
 // readBatches passes on the batches that can be trusted. The others are
@@ -144,7 +154,7 @@ func (r *reader) readBatches(x *run, p *kmsg.FetchResponseTopicPartition, alone 
 // replaceEpochs is advance without records, whose epochs the sender has to be told.
 func (r *reader) replaceEpochs(x *run, next int64, epochs history) part {
 	r.advance(x, next, epochs)
-	return part{run: x, next: next, epochs: &epochs}
+	return part{run: x, next: next, past: &past{epochs: epochs}}
 }
 
 // advance moves a run on, which ends whatever it has waited for.

@@ -30,6 +30,7 @@ func (s *sender) rows(ctx context.Context, r *run, b *recordbatch.Batch) error {
 	if b.LogAppendTime() {
 		kind = frame.TimestampAppend
 	}
+	unmarked := r.sentPast().lacksLandmark()
 	for rec := s.records.Next(); rec != nil; rec = s.records.Next() {
 		if rec.Offset < r.sent {
 			continue
@@ -37,6 +38,10 @@ func (s *sender) rows(ctx context.Context, r *run, b *recordbatch.Batch) error {
 		size := s.take(rec, kind)
 		if size > s.maxRecord {
 			return unreadable(r, rec.Offset+1, fmt.Errorf("the record at offset %d has %d bytes, more than the %d that can be handed over", rec.Offset, size, s.maxRecord))
+		}
+		if unmarked {
+			r.noteLandmark(rec)
+			unmarked = false
 		}
 		if err := s.add(ctx, r, size, compressed); err != nil {
 			return err

@@ -100,7 +100,7 @@ func (s *sender) part(ctx context.Context, p *part) error {
 		}
 		return err
 	}
-	if p.epochs != nil {
+	if p.past != nil {
 		return s.cursor(ctx, p)
 	}
 	s.aborted.Reset()
@@ -123,8 +123,8 @@ func (s *sender) part(ctx context.Context, p *part) error {
 
 // cursor sends a part's epochs, with an empty span if need be. That none are known can wait for the next span.
 func (s *sender) cursor(ctx context.Context, p *part) error {
-	p.run.noteEpochs(*p.epochs, p.run.sent)
-	if len(*p.epochs) == 0 {
+	p.run.notePast(*p.past, p.run.sent)
+	if len(p.past.epochs) == 0 {
 		return s.extend(ctx, p.run, p.next)
 	}
 	_, err := s.span(ctx, p.run)
@@ -153,17 +153,22 @@ func (s *sender) batch(ctx context.Context, r *run, b *recordbatch.Batch) error 
 // note makes a cursor where the leader epoch changes, and where it is seen
 // first. It goes with the span that has the position.
 func (s *sender) note(r *run, b *recordbatch.Batch) {
-	if b.LeaderEpoch <= r.sentEpochs.last() {
-		return
+	if p, at := r.sentPast(), max(b.First, r.sent); b.LeaderEpoch > p.epochs.last() {
+		r.notePast(past{p.epochs.with(b.LeaderEpoch, at), p.landmarks}, at)
 	}
-	at := max(b.First, r.sent)
-	r.noteEpochs(r.sentEpochs.with(b.LeaderEpoch, at), at)
 }
 
-// noteEpochs makes a cursor, above the last one that was sent. A store keeps one for each
+// noteLandmark makes a cursor for a record that is about to be sent.
+func (r *run) noteLandmark(rec *recordbatch.Record) {
+	p := r.sentPast()
+	r.notePast(past{p.epochs, p.landmarks.with(landmark{rec.Offset, rec.TimestampMS})}, rec.Offset)
+}
+
+// notePast makes a cursor, above the last one that was sent. A store keeps one for each
 // position, so a batch that is retried would otherwise bring back older epochs.
-func (r *run) noteEpochs(epochs history, at int64) {
-	r.sentEpochs, r.cursor = epochs, &sdk.Cursor{Stream: r.stream, Position: max(at, r.cursorFrom), Token: epochs.token()}
+func (r *run) notePast(p past, at int64) {
+	r.past.Store(&p)
+	r.cursor = &sdk.Cursor{Stream: r.stream, Position: max(at, r.cursorFrom), Token: p.token()}
 }
 
 func (s *sender) payload(ctx context.Context, r *run, b *recordbatch.Batch) error {

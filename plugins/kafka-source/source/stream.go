@@ -3,6 +3,7 @@ package source
 import (
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/twg-io/twg/plugins/kafka-source/recordbatch"
@@ -73,6 +74,7 @@ type run struct {
 	// refusedSince, also the holder's, is since when every answer has called next out of range.
 	refusedSince time.Time
 	back         lookBack
+	inspected    inspected
 	// passedOver: the last response had nothing of its backlog, but records of runs asked for after it.
 	passedOver bool
 	// unproven: the host must not be told yet that the run has nothing to read.
@@ -93,24 +95,32 @@ type run struct {
 	// durable is the highest that the host has asked to commit, or else the start.
 	durable int64
 
-	// sent is the position behind the last span, sentEpochs what is known of the
-	// records before it, and cursor says that and has to be sent. The sender's
-	// alone.
+	// sent is the position behind the last span, past what is known of the
+	// records before it, and cursor says that and has to be sent. The sender's,
+	// but the holder reads past.
 	sent       int64
-	sentEpochs history
+	past       atomic.Pointer[past]
 	cursor     *sdk.Cursor
 	cursorFrom int64 // the lowest position for the next one
 }
 
 // beginWith gives a new run what is known of the records below it.
-func (x *run) beginWith(epochs history) {
-	x.epochs, x.sentEpochs, x.unproven = epochs, epochs, x.next > 0
+func (x *run) beginWith(p past) {
+	x.epochs, x.unproven = p.epochs, x.next > 0
+	x.past.Store(&p)
 	switch {
-	case len(epochs) == 0 && x.next > 0:
+	case len(p.epochs) == 0 && x.next > 0:
 		x.back = lookBack{wanted: true, tries: lookBackTries}
-	case len(epochs) > 0 && strings.Contains(x.stream.Incarnation, cutMark): // it may be stored only under the name before
-		x.noteEpochs(epochs, x.next)
+	case len(p.epochs) > 0 && strings.Contains(x.stream.Incarnation, cutMark): // it may be stored only under the name before
+		x.notePast(p, x.next)
 	}
+}
+
+func (x *run) sentPast() past {
+	if p := x.past.Load(); p != nil {
+		return *p
+	}
+	return past{}
 }
 
 func (x *run) partition() partition { return partition{x.stream.Topic, x.stream.Partition} }

@@ -112,9 +112,9 @@ func (t *table) announce(p partition, tenure uint64, id sdk.Stream, topicID [16]
 }
 
 // start begins runs, all or none: a host whose Start fails has started
-// nothing. What runs already of their streams is over. histories is what is
+// nothing. What runs already of their streams is over. pasts is what is
 // known of the records before each start.
-func (t *table) start(starts []sdk.Start, histories []history) error {
+func (t *table) start(starts []sdk.Start, pasts []past) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, st := range starts {
@@ -133,7 +133,7 @@ func (t *table) start(starts []sdk.Start, histories []history) error {
 			id: st.Run, stream: s.name, topicID: s.topicID, parts: s.parts,
 			next: st.Position, sent: st.Position, durable: st.Position, committed: sdk.NoPosition,
 		}
-		s.run.beginWith(histories[i])
+		s.run.beginWith(pasts[i])
 		t.runs[st.Run] = s.run
 	}
 	t.notify()

@@ -105,7 +105,7 @@ func (m *tableModel) start(t *rapid.T, p int32, x *partModel) {
 	if name != st.Stream.Incarnation {
 		st.KnownAs = modelName(p, name)
 	}
-	err := m.t.start([]sdk.Start{st}, make([]history, 1))
+	err := m.t.start([]sdk.Start{st}, make([]past, 1))
 	if ok := x.announced && x.incarnation == inc && !x.revoking; ok != (err == nil) {
 		t.Fatalf("start %d of incarnation %d: %v", p, inc, err)
 	} else if ok {

@@ -38,6 +38,9 @@ func (n *Node) PID() int { return n.proc.PID() }
 // Log is the file with the broker's messages, from WARN.
 func (n *Node) Log() string { return filepath.Join(n.dir, "broker.log") }
 
+// DataDir holds the partitions and the cluster's metadata.
+func (n *Node) DataDir() string { return filepath.Join(n.dir, "data") }
+
 // Start starts the broker, the first time or again after Stop or Kill, on the
 // same port and data, and waits until it answers as a member of its cluster.
 func (n *Node) Start(ctx context.Context) error {

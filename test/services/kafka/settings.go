@@ -75,7 +75,7 @@ func (n *Node) settings(controller, brokers int) map[string]string {
 		"listener.security.protocol.map": "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
 		"listeners":                      "PLAINTEXT://" + n.Addr(),
 		"broker.rack":                    "rack" + strconv.Itoa(n.id),
-		"log.dirs":                       filepath.Join(n.dir, "data"),
+		"log.dirs":                       n.DataDir(),
 
 		"auto.create.topics.enable":                "false",
 		"default.replication.factor":               replicas,

@@ -1,0 +1,42 @@
+package source
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/twg-io/twg/sdk"
+)
+
+// forked reports that the log has another record at m. All of it is new, unless an earlier landmark is still there.
+func (r *reader) forked(ctx context.Context, x *run, m landmark) (part, bool) {
+	reason := fmt.Sprintf("offset %d now holds another record, as when the brokers are restored from a snapshot or cloned", m.position)
+	for _, earlier := range slices.Backward(x.landmarksBelow(m.position)) {
+		if seen, _ := r.lookAt(ctx, x, earlier); seen == sameRecord {
+			return r.gapAt(x, r.sharedUntil(ctx, x, earlier), sdk.GapDiverged, reason)
+		}
+	}
+	return r.gapAt(x, 0, sdk.GapOutOfRange, reason)
+}
+
+// sharedUntil is how far both logs have the epoch of a landmark that they share.
+func (r *reader) sharedUntil(ctx context.Context, x *run, m landmark) int64 {
+	shared := x.epochs.below(m.position + 1)
+	theirs, err := r.endOfEpoch(ctx, x, shared.last())
+	if err != nil || theirs.epoch != shared.last() || len(shared) == len(x.epochs) {
+		return m.position + 1
+	}
+	return min(theirs.end, x.epochs[len(shared)].from)
+}
+
+// cutOrForked reports the cut that the epochs give, unless the logs already differ below it.
+// If that cannot be told now, the run that begins at the cut looks again.
+func (r *reader) cutOrForked(ctx context.Context, x *run, at int64) (part, bool) {
+	if below := x.landmarksBelow(at); len(below) > 0 {
+		m := below[len(below)-1]
+		if seen, _ := r.lookAt(ctx, x, m); seen == otherRecord {
+			return r.forked(ctx, x, m)
+		}
+	}
+	return r.gapAt(x, at, sdk.GapDiverged, "the broker's log was cut and filled anew from there on")
+}

@@ -1,0 +1,199 @@
+package source
+
+import (
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/twg-io/twg/sdk"
+)
+
+// threeEpochs has ten records in each of the epochs 0 to 2. A record's timestamp is 1000 plus its offset.
+func threeEpochs(t *testing.T) *broker {
+	b := newBroker(t, kfake.NumBrokers(1))
+	b.create(1, "t", nil)
+	for at := range int64(30) {
+		if at > 0 && at%10 == 0 {
+			b.moveLeader("t")
+		}
+		b.produce(&kgo.Record{Topic: "t", Timestamp: time.UnixMilli(1000 + at)})
+	}
+	return b
+}
+
+var allThree = history{{0, 0}, {1, 10}, {2, 20}}
+
+func resume(t *testing.T, b *broker, position int64, p past) (*host, *linesOf) {
+	h, said := newHost(t), new(linesOf)
+	h.start, h.commit, h.extraLog = false, false, said
+	h.open(b.settings("g", "t")).until("a stream", func() bool { return len(h.assigned) == 1 })
+	if err := h.startAs(sdk.Start{Stream: h.assigned[0].Stream, Run: newRun(), Position: position, Cursor: p.token()}); err != nil {
+		t.Fatal(err)
+	}
+	return h, said
+}
+
+func TestCursorsGainLandmarks(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		position int64
+		from     past
+		cursors  int
+		want     string
+	}{
+		"from the start":     {0, past{}, 3, `[[0,0],[1,10],[2,20]],"landmarks":[[0,1000],[10,1010],[20,1020]]`},
+		"after an upgrade":   {25, past{epochs: allThree}, 1, `[[0,0],[1,10],[2,20]],"landmarks":[[25,1025]]`},
+		"at an idle end":     {30, past{}, 1, `[[2,29]],"landmarks":[[29,1029]]`},
+		"below a former one": {25, past{allThree, landmarks{{10, 1010}, {25, 7}}}, 1, `[[0,0],[1,10],[2,20]],"landmarks":[[10,1010],[25,1025]]`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h, _ := resume(t, threeEpochs(t), c.position, c.from)
+			h.untilRows(int(30 - c.position))
+			h.until("the cursors", func() bool { return len(h.cursors) == c.cursors })
+			if got, want := string(h.lastCursor()), `{"twg":1,"epochs":`+c.want+`}`; got != want {
+				t.Errorf("cursor %s, want %s", got, want)
+			}
+		})
+	}
+}
+
+func TestALogThatReusesAnEpoch(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		position int64
+		read     past
+		fork     int64
+	}{
+		"it is longer":            {25, past{allThree, landmarks{{0, 1000}, {10, 1010}, {20, 7}}}, 20},
+		"it is as long":           {30, past{allThree, landmarks{{10, 1010}, {20, 7}}}, 20},
+		"it is shorter":           {35, past{allThree, landmarks{{10, 1010}, {20, 7}}}, 20},
+		"it reuses two":           {25, past{allThree, landmarks{{0, 1000}, {10, 7}, {20, 7}}}, 10},
+		"its epoch began sooner":  {25, past{history{{1, 10}, {2, 23}}, landmarks{{10, 1010}, {23, 7}}}, 20},
+		"its epoch began later":   {25, past{history{{1, 10}, {2, 17}}, landmarks{{10, 1010}, {17, 7}}}, 17},
+		"nothing shared is known": {25, past{allThree, landmarks{{20, 7}}}, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			b := threeEpochs(t)
+			answerFetches(b, 35, -1, func(resp *kmsg.FetchResponse) error {
+				resp.Topics[0].Partitions[0].DivergingEpoch = kmsg.FetchResponseTopicPartitionDivergingEpoch{Epoch: 2, EndOffset: 30}
+				return nil
+			})
+			h, _ := resume(t, b, c.position, c.read)
+			h.until("a gap", func() bool { return len(h.gaps) == 1 })
+			if g := h.gaps[0]; g.Wanted != c.position || g.Available != c.fork || (g.Cause == sdk.GapDiverged) != (c.fork > 0) || h.count() > 0 {
+				t.Errorf("gap %+v and %d rows, want a fork at %d", g, h.count(), c.fork)
+			}
+		})
+	}
+}
+
+// answerFetches counts the fetches of an offset, and has change answer so many of them; -1: all.
+func answerFetches(b *broker, offset int64, times int32, change func(*kmsg.FetchResponse) error) *atomic.Int32 {
+	asked := new(atomic.Int32)
+	b.ControlKey(int16(kmsg.Fetch), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		b.KeepControl()
+		req := r.(*kmsg.FetchRequest)
+		if req.Topics[0].Partitions[0].FetchOffset != offset || asked.Add(1) > times && times >= 0 {
+			return nil, nil, false
+		}
+		resp := emptyFetch(req, 30).(*kmsg.FetchResponse)
+		return resp, change(resp), true
+	})
+	return asked
+}
+
+func hangUp(*kmsg.FetchResponse) error { return errors.New("cut the connection") }
+
+func TestALandmarkIsLookedAtForEachConnection(t *testing.T) {
+	t.Parallel()
+	b := threeEpochs(t)
+	looks := answerFetches(b, 20, 0, nil)
+	h, _ := resume(t, b, 25, past{allThree, landmarks{{20, 1020}}})
+	for i := range 10 {
+		h.untilRows(5 + i)
+		b.fill("t", 0, 30+i, 1)
+	}
+	h.untilRows(15)
+	before := looks.Load()
+	if before == 0 || before > 4 { // the client has a connection for each kind of request
+		t.Errorf("looked %d times", before)
+	}
+	answerFetches(b, 41, 1, hangUp)
+	for i := range 2 {
+		b.fill("t", 0, 40+i, 1)
+		h.untilRows(16 + i)
+	}
+	if looks.Load() == before {
+		t.Error("it did not look again")
+	}
+}
+
+func TestALandmarkThatCannotBeFetched(t *testing.T) {
+	s := together(t)
+	defer s.wait()
+	differs := past{allThree, landmarks{{20, 7}}}
+	for name, fail := range map[string]func(*kmsg.FetchResponse) error{
+		"no answer": hangUp,
+		"throttled": func(r *kmsg.FetchResponse) error { r.Topics, r.ThrottleMillis = nil, 1; return nil },
+		"corrupt": func(r *kmsg.FetchResponse) error {
+			r.Topics[0].Partitions[0].ErrorCode = kerr.CorruptMessage.Code
+			return nil
+		},
+	} {
+		s.run(name+" at first", func(t *testing.T) {
+			b := threeEpochs(t)
+			answerFetches(b, 20, inspectionTries-1, fail)
+			h, _ := resume(t, b, 25, differs)
+			if h.until("a gap", func() bool { return len(h.gaps) == 1 }); h.count() > 0 {
+				t.Errorf("%d rows of the other log", h.count())
+			}
+		})
+		s.run(name+" for good", func(t *testing.T) {
+			b := threeEpochs(t)
+			looks := answerFetches(b, 20, -1, fail)
+			h, said := resume(t, b, 25, differs)
+			h.untilRows(5)
+			b.fill("t", 0, 30, 1)
+			if h.untilRows(6); looks.Load() != inspectionTries || !said.has("could go unnoticed") {
+				t.Errorf("looked %d times; want %d, and a warning", looks.Load(), inspectionTries)
+			}
+		})
+	}
+}
+
+func TestALandmarkThatIsGoneIsNoFork(t *testing.T) {
+	t.Parallel()
+	for _, code := range []int16{0, kerr.OffsetOutOfRange.Code} {
+		t.Run(fmt.Sprint("error ", code), func(t *testing.T) {
+			b := threeEpochs(t)
+			answerFetches(b, 20, -1, func(r *kmsg.FetchResponse) error { r.Topics[0].Partitions[0].ErrorCode = code; return nil })
+			h, said := resume(t, b, 25, past{allThree, landmarks{{20, 7}}})
+			if h.untilRows(5); said.has("could go unnoticed") {
+				t.Error("it warns")
+			}
+		})
+	}
+}
+
+func TestALandmarkInTieredStorageIsLeftThere(t *testing.T) {
+	t.Parallel()
+	b := threeEpochs(t)
+	b.ControlKey(int16(kmsg.ListOffsets), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		b.KeepControl()
+		resp := r.ResponseKind().(*kmsg.ListOffsetsResponse)
+		resp.Topics = []kmsg.ListOffsetsResponseTopic{{Topic: "t", Partitions: []kmsg.ListOffsetsResponseTopicPartition{{Offset: 21}}}}
+		return resp, nil, r.(*kmsg.ListOffsetsRequest).Topics[0].Partitions[0].Timestamp == atEarliestLocal
+	})
+	looks := answerFetches(b, 20, 0, nil)
+	h, _ := resume(t, b, 25, past{allThree, landmarks{{20, 1020}}})
+	if h.untilRows(5); looks.Load() > 0 {
+		t.Errorf("looked %d times", looks.Load())
+	}
+}
