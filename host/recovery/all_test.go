@@ -122,3 +122,21 @@ func TestAllWithoutTheRightToClaim(t *testing.T) {
 		})
 	}
 }
+
+func TestARefusedClaimCountsOnceTheOtherHostFallsBehind(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		store, taken := newTable(1, 100), errors.New("another host rebuilds")
+		x := store.streams[0]
+		store.hold(copyLane, x, coverage.Interval{Next: 100})
+		w, _ := newWorker(t, store, func(*sdk.Span) sdk.OutcomeKind { return sdk.Durable })
+		w.cfg.Store = unclaimable{store, taken}
+		for round, want := range []error{nil, nil, taken} {
+			if _, err := w.Once(t.Context(), nil, Options{WindowRows: 100}); !errors.Is(err, want) {
+				t.Errorf("round %d: %v, want %v", round, err, want)
+			}
+			store.hold(sdk.LaneRaw, x, coverage.Interval{Next: 110})
+			store.book(copyLane, x, ledger.Delta{Floor: 110})
+			<-time.After(w.cfg.LeaseTTL / 2)
+		}
+	})
+}

@@ -25,8 +25,8 @@ func (r *Worker) claim(ctx context.Context) (*sdk.RecoveryWindow, error) {
 	c := sdk.WindowClaim{Lane: r.cfg.Lane, Holder: r.cfg.Owner, TTL: r.cfg.LeaseTTL}
 	faultpoint.Hit("claim")
 	w, err := r.cfg.Store.ClaimWindow(ctx, c)
-	if err != nil && ctx.Err() == nil && sdk.KindOf(err) == sdk.KindRetryable && r.Backlog().isEmpty() {
-		return nil, nil // a Parquet directory lets only one host claim
+	if err != nil && ctx.Err() == nil && r.canDoWithout(err) {
+		return nil, nil
 	}
 	if err != nil || w != nil {
 		return w, err
@@ -49,6 +49,15 @@ func (r *Worker) claim(ctx context.Context) (*sdk.RecoveryWindow, error) {
 		}
 	}
 	return nil, nil
+}
+
+// canDoWithout reports whether a refused claim is harmless. A Parquet directory
+// lets only one host claim, which is enough as long as that one keeps up.
+func (r *Worker) canDoWithout(refusal error) bool {
+	if r.Backlog().isEmpty() {
+		r.completeAt = time.Now()
+	}
+	return sdk.KindOf(refusal) == sdk.KindRetryable && time.Since(r.completeAt) < r.cfg.LeaseTTL
 }
 
 // watchLeases tracks the last renewal of each lease that the store will not expire

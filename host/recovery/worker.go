@@ -22,6 +22,7 @@ type Worker struct {
 	watched          map[uint64]watchedLease
 	claimed          map[uint64]uint64 // the fences of the windows that are leased to this worker
 	checkedAt        time.Time         // zero forces a check
+	completeAt       time.Time         // when a refused claim last found nothing missing
 	// toRetry holds the positions of a requested retry that have no window yet. Each is
 	// planned only once, so a second rejection is final.
 	toRetry map[sdk.Stream]*coverage.Set
