@@ -55,6 +55,15 @@ func intact(ctx context.Context, in *content.Reader, tn *turn) error {
 	return nil
 }
 
+func plainLabels(rotations []rotation) (labels []string) {
+	for _, r := range rotations {
+		if !content.Compressed(r.path) {
+			labels = append(labels, r.label)
+		}
+	}
+	return labels
+}
+
 // recentHeads are the first lines of the files that have lately had a name. An archive
 // that begins otherwise was never read.
 type recentHeads []sdk.Stream

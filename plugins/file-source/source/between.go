@@ -83,11 +83,11 @@ func (s *scanner) cameBetween(n succession, c rotation, old *rotation) bool {
 
 // isNewArchive tells c from an earlier rotation that has only now been compressed, as by delaycompress.
 func (s *scanner) isNewArchive(n succession, c, old rotation) bool {
-	if old.isNamedAfter(c) {
+	if old.isNamedAfter(c) || slices.Contains(n.old.plain, c.label) {
 		return false
 	}
 	f := s.archiveAs(n.old.name, c)
-	return f != nil && !n.next.heads.has(f.stream)
+	return f == nil || !n.next.heads.has(f.stream)
 }
 
 // unseen are the rotations that may have been written since the last look, and are not followed.

@@ -150,8 +150,9 @@ func TestHistoryThatARotationCompressesIsNotRead(t *testing.T) {
 		format string
 		files  int
 	}{
-		"unordered":         {"a-%02d012026.log", 1},
-		"dated, not recent": {"a.log-20260101.%d", recentRotations + 1},
+		"unordered":             {"a-%02d012026.log", 1},
+		"unordered, not recent": {"a-01-31-2026-%d.log", recentRotations + 1},
+		"dated, not recent":     {"a.log-20260101.%d", recentRotations + 1},
 	} {
 		scene(t, name, func(t *testing.T, h *host, dir string) {
 			for i := 1; i <= c.files; i++ {
@@ -166,6 +167,28 @@ func TestHistoryThatARotationCompressesIsNotRead(t *testing.T) {
 			must(t, os.Remove(dir+"/"+oldest))
 			if h.has("one", "two"); contains(h.said()[len(before):], "WARN") {
 				t.Error(h.said())
+			}
+		})
+	}
+}
+
+func TestAnArchiveBehindAPlainRotation(t *testing.T) {
+	for name, c := range map[string]struct {
+		content string
+		named   bool
+	}{
+		"it breaks off":          {gz(t, "middle\n")[:11], true},
+		"it is history, renamed": {gz(t, "history\n"), false},
+	} {
+		scene(t, name, func(t *testing.T, h *host, dir string) {
+			put(t, dir, "a-31122025.log", "history\n")
+			nextTick(t)
+			put(t, dir, "a.log", "one\n")
+			h.open(dir, namedAs("a.log", "{stem}-*.log", "")).has("one")
+			rollOver(t, dir, "a.log", "a-01012026.log", "two")
+			put(t, dir, "a-02012026.log.gz", c.content)
+			if h.has("one", "two"); contains(h.said(), "a-02012026.log.gz") != c.named {
+				t.Errorf("want it named: %t\n%s", c.named, h.said())
 			}
 		})
 	}

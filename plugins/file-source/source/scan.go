@@ -74,6 +74,8 @@ type place struct {
 	// unasked: the sink has not answered about its archives.
 	resumed, unasked bool
 	heads            recentHeads
+	// plain has the labels of the rotations that were not compressed when they were last listed.
+	plain []string
 	// grew: its file was appended to. rotated: so was one that has since left the name, and the pattern.
 	grew, rotated bool
 	schemeNamed   bool // by warnOfScheme

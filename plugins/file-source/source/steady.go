@@ -27,7 +27,9 @@ func (s *scanner) steadily(p *place, dirs survey, use func(newestFirst []rotatio
 	path, pinned := s.root.join(p.name), len(s.pins.departed)
 	for tries := 1; ; tries++ {
 		all := s.rotationsOf(path, dirs.first)
-		use(s.olderThan(p, all))
+		older := s.olderThan(p, all)
+		p.plain = plainLabels(older)
+		use(older)
 		if len(all) == 0 || lieAlike(all, s.rotationsOf(path, dirs.second)) {
 			return
 		}
