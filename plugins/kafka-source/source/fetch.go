@@ -119,16 +119,15 @@ func (r *reader) handOver(ctx context.Context, c chunk) {
 func (r *reader) fetch(ctx context.Context, broker int32, runs []*run, bytes int64, wait time.Duration) (chunk, error) {
 	req := r.fetchRequest(runs, bytes)
 	req.MaxWaitMillis = int32(wait.Milliseconds())
-	resp, err := r.client.Broker(int(broker)).Request(ctx, versioned(req))
+	resp, err := r.sendFetch(ctx, broker, req)
 	if err != nil {
 		return chunk{}, err
 	}
 	faultpoint.Hit("poll")
-	fetched := resp.(*kmsg.FetchResponse)
-	if err := kerr.ErrorForCode(fetched.ErrorCode); err != nil {
+	if err := kerr.ErrorForCode(resp.ErrorCode); err != nil {
 		return chunk{}, err
 	}
-	return r.readResponse(ctx, broker, fetched, runs), nil
+	return r.readResponse(ctx, broker, resp, runs), nil
 }
 
 func (r *reader) fetchRequest(runs []*run, bytes int64) *kmsg.FetchRequest {

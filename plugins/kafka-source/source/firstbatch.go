@@ -16,6 +16,15 @@ var (
 
 // firstBatch fetches without a check of the epochs. It returns nothing outside the log.
 func (r *reader) firstBatch(ctx context.Context, x *run, from int64) ([]byte, error) {
+	for began := r.table.now(); ; { // the client waits out each throttle
+		batches, err := r.askForBatch(ctx, x, from)
+		if !errors.Is(err, errThrottled) || r.table.now().Sub(began) > quotaPatience {
+			return batches, err
+		}
+	}
+}
+
+func (r *reader) askForBatch(ctx context.Context, x *run, from int64) ([]byte, error) {
 	l, ok := r.cluster.leader(x)
 	if !ok {
 		return nil, errors.New("no leader is known")
@@ -26,11 +35,11 @@ func (r *reader) firstBatch(ctx context.Context, x *run, from int64) ([]byte, er
 	req := r.fetchRequest([]*run{x}, 1)
 	req.Rack, req.MaxWaitMillis, req.IsolationLevel = "", 0, 0 // an open transaction must hide nothing
 	req.Topics[0].Partitions[0].FetchOffset, req.Topics[0].Partitions[0].LastFetchedEpoch = from, -1
-	resp, err := r.client.Broker(int(l.broker)).Request(ctx, versioned(req))
+	resp, err := r.sendFetch(ctx, l.broker, req)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", errNoAnswer, err)
 	}
-	return onlyPartition(resp.(*kmsg.FetchResponse))
+	return onlyPartition(resp)
 }
 
 func onlyPartition(resp *kmsg.FetchResponse) (batches []byte, _ error) {

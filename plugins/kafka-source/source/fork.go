@@ -32,8 +32,7 @@ func (r *reader) sharedUntil(ctx context.Context, x *run, m landmark) int64 {
 // cutOrForked reports the cut that the epochs give, unless the logs already differ below it.
 // If that cannot be told now, the run that begins at the cut looks again.
 func (r *reader) cutOrForked(ctx context.Context, x *run, at int64) (part, bool) {
-	if below := x.landmarksBelow(at); len(below) > 0 {
-		m := below[len(below)-1]
+	if m, ok := x.lastLandmark(at); ok {
 		if seen, _ := r.lookAt(ctx, x, m); seen == otherRecord {
 			return r.forked(ctx, x, m)
 		}

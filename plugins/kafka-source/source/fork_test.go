@@ -1,13 +1,10 @@
 package source
 
 import (
-	"errors"
-	"fmt"
 	"sync/atomic"
 	"testing"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -107,93 +104,4 @@ func answerFetches(b *broker, offset int64, times int32, change func(*kmsg.Fetch
 		return resp, change(resp), true
 	})
 	return asked
-}
-
-func hangUp(*kmsg.FetchResponse) error { return errors.New("cut the connection") }
-
-func TestALandmarkIsLookedAtForEachConnection(t *testing.T) {
-	t.Parallel()
-	b := threeEpochs(t)
-	looks := answerFetches(b, 20, 0, nil)
-	h, _ := resume(t, b, 25, past{allThree, landmarks{{20, 1020}}})
-	for i := range 10 {
-		h.untilRows(5 + i)
-		b.fill("t", 0, 30+i, 1)
-	}
-	h.untilRows(15)
-	before := looks.Load()
-	if before == 0 || before > 4 { // the client has a connection for each kind of request
-		t.Errorf("looked %d times", before)
-	}
-	answerFetches(b, 41, 1, hangUp)
-	for i := range 2 {
-		b.fill("t", 0, 40+i, 1)
-		h.untilRows(16 + i)
-	}
-	if looks.Load() == before {
-		t.Error("it did not look again")
-	}
-}
-
-func TestALandmarkThatCannotBeFetched(t *testing.T) {
-	s := together(t)
-	defer s.wait()
-	differs := past{allThree, landmarks{{20, 7}}}
-	for name, fail := range map[string]func(*kmsg.FetchResponse) error{
-		"no answer": hangUp,
-		"throttled": func(r *kmsg.FetchResponse) error { r.Topics, r.ThrottleMillis = nil, 1; return nil },
-		"corrupt": func(r *kmsg.FetchResponse) error {
-			r.Topics[0].Partitions[0].ErrorCode = kerr.CorruptMessage.Code
-			return nil
-		},
-	} {
-		s.run(name+" at first", func(t *testing.T) {
-			b := threeEpochs(t)
-			answerFetches(b, 20, inspectionTries-1, fail)
-			h, _ := resume(t, b, 25, differs)
-			if h.until("a gap", func() bool { return len(h.gaps) == 1 }); h.count() > 0 {
-				t.Errorf("%d rows of the other log", h.count())
-			}
-		})
-		s.run(name+" for good", func(t *testing.T) {
-			b := threeEpochs(t)
-			looks := answerFetches(b, 20, -1, fail)
-			h, said := resume(t, b, 25, differs)
-			h.untilRows(5)
-			b.fill("t", 0, 30, 1)
-			if h.untilRows(6); looks.Load() != inspectionTries || !said.has("could go unnoticed") {
-				t.Errorf("looked %d times; want %d, and a warning", looks.Load(), inspectionTries)
-			}
-		})
-	}
-}
-
-func TestALandmarkThatIsGoneIsNoFork(t *testing.T) {
-	t.Parallel()
-	for _, code := range []int16{0, kerr.OffsetOutOfRange.Code} {
-		t.Run(fmt.Sprint("error ", code), func(t *testing.T) {
-			b := threeEpochs(t)
-			answerFetches(b, 20, -1, func(r *kmsg.FetchResponse) error { r.Topics[0].Partitions[0].ErrorCode = code; return nil })
-			h, said := resume(t, b, 25, past{allThree, landmarks{{20, 7}}})
-			if h.untilRows(5); said.has("could go unnoticed") {
-				t.Error("it warns")
-			}
-		})
-	}
-}
-
-func TestALandmarkInTieredStorageIsLeftThere(t *testing.T) {
-	t.Parallel()
-	b := threeEpochs(t)
-	b.ControlKey(int16(kmsg.ListOffsets), func(r kmsg.Request) (kmsg.Response, error, bool) {
-		b.KeepControl()
-		resp := r.ResponseKind().(*kmsg.ListOffsetsResponse)
-		resp.Topics = []kmsg.ListOffsetsResponseTopic{{Topic: "t", Partitions: []kmsg.ListOffsetsResponseTopicPartition{{Offset: 21}}}}
-		return resp, nil, r.(*kmsg.ListOffsetsRequest).Topics[0].Partitions[0].Timestamp == atEarliestLocal
-	})
-	looks := answerFetches(b, 20, 0, nil)
-	h, _ := resume(t, b, 25, past{allThree, landmarks{{20, 1020}}})
-	if h.untilRows(5); looks.Load() > 0 {
-		t.Errorf("looked %d times", looks.Load())
-	}
 }

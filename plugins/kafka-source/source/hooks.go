@@ -21,7 +21,7 @@ func (h clientHooks) OnBrokerConnect(b kgo.BrokerMetadata, _ time.Duration, _ ne
 	switch {
 	case errors.Is(err, context.Canceled):
 	case err == nil:
-		h.r.dials.to(b.NodeID).Add(1)
+		h.r.links.to(b.NodeID).dialled.Store(true)
 		h.r.waits.end(s)
 	case b.NodeID < 0:
 		h.r.seeds.doubt()

@@ -42,6 +42,13 @@ func (x *run) landmarksBelow(end int64) landmarks {
 	return x.sentPast().landmarks.within(x.epochs, end)
 }
 
+func (x *run) lastLandmark(end int64) (landmark, bool) {
+	if below := x.landmarksBelow(end); len(below) > 0 {
+		return below[len(below)-1], true
+	}
+	return landmark{}, false
+}
+
 // sighting is what a log has at a landmark's position.
 type sighting int
 

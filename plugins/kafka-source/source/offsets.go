@@ -24,6 +24,9 @@ type answer struct {
 	position int64
 	err      error
 	version  int16 // of the response
+	// timestampMS and epoch are those of the record that a time has led to.
+	timestampMS int64
+	epoch       int32
 }
 
 // listOffsets asks the leaders where the partitions are at a timestamp. Every
@@ -58,7 +61,7 @@ func collectOffsets(shards []kgo.ResponseShard, at map[partition]int64) (map[par
 		}
 		for _, t := range s.Resp.(*kmsg.ListOffsetsResponse).Topics {
 			for _, p := range t.Partitions {
-				answers[partition{t.Topic, p.Partition}] = answer{p.Offset, kerr.ErrorForCode(p.ErrorCode), s.Resp.GetVersion()}
+				answers[partition{t.Topic, p.Partition}] = answer{p.Offset, kerr.ErrorForCode(p.ErrorCode), s.Resp.GetVersion(), p.Timestamp, p.LeaderEpoch}
 			}
 		}
 	}

@@ -30,7 +30,7 @@ type reader struct {
 	queued  atomic.Int64        // chunks that wait for the sender
 	large   *semaphore.Weighted // see fetchOnce
 	waits   waits
-	dials   dials
+	links   links
 	// expanding lets one landmark's batch be expanded at a time.
 	expanding sync.Mutex
 	// client is there once connected is set, which is before any stream is offered.

@@ -22,7 +22,8 @@ func (r *reader) readResponse(ctx context.Context, broker int32, resp *kmsg.Fetc
 		return c
 	}
 	crowded := false
-	in := &inspection{reader: r, over: link{broker, r.dials.to(broker).Load()}, version: resp.Version, runs: runs}
+	in := &inspection{reader: r, over: link{broker, r.links.to(broker).serial.Load()}, version: resp.Version, runs: runs}
+	defer in.warnOfGivenUp()
 	for _, x := range runs {
 		p := byTopic[partition{string(x.topicID[:]), x.stream.Partition}]
 		if p == nil {
