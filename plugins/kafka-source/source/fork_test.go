@@ -68,13 +68,17 @@ func TestALogThatReusesAnEpoch(t *testing.T) {
 		read     past
 		fork     int64
 	}{
-		"it is longer":            {25, past{allThree, landmarks{{0, 1000}, {10, 1010}, {20, 7}}}, 20},
-		"it is as long":           {30, past{allThree, landmarks{{10, 1010}, {20, 7}}}, 20},
-		"it is shorter":           {35, past{allThree, landmarks{{10, 1010}, {20, 7}}}, 20},
-		"it reuses two":           {25, past{allThree, landmarks{{0, 1000}, {10, 7}, {20, 7}}}, 10},
-		"its epoch began sooner":  {25, past{history{{1, 10}, {2, 23}}, landmarks{{10, 1010}, {23, 7}}}, 20},
-		"its epoch began later":   {25, past{history{{1, 10}, {2, 17}}, landmarks{{10, 1010}, {17, 7}}}, 17},
-		"nothing shared is known": {25, past{allThree, landmarks{{20, 7}}}, 0},
+		"it is longer":             {25, past{allThree, landmarks{{0, 1000}, {10, 1010}, {20, 7}}}, 20},
+		"it is as long":            {30, past{allThree, landmarks{{10, 1010}, {20, 7}}}, 20},
+		"it is shorter":            {35, past{allThree, landmarks{{10, 1010}, {20, 7}}}, 20},
+		"it lacks the landmark":    {35, past{allThree, landmarks{{10, 1010}, {33, 7}}}, 20},
+		"it lacks the only one":    {35, past{history{{2, 34}}, landmarks{{34, 7}}}, 0},
+		"it lacks the whole epoch": {35, past{history{{1, 10}, {2, 30}}, landmarks{{30, 7}}}, 30},
+		"it was only cut":          {35, past{allThree, landmarks{{20, 1020}}}, 30},
+		"it reuses two":            {25, past{allThree, landmarks{{0, 1000}, {10, 7}, {20, 7}}}, 10},
+		"its epoch began sooner":   {25, past{history{{1, 10}, {2, 23}}, landmarks{{10, 1010}, {23, 7}}}, 20},
+		"its epoch began later":    {25, past{history{{1, 10}, {2, 17}}, landmarks{{10, 1010}, {17, 7}}}, 17},
+		"nothing shared is known":  {25, past{allThree, landmarks{{20, 7}}}, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := threeEpochs(t)
