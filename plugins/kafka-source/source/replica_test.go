@@ -10,6 +10,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
+// redirect has the leader name the follower to those in its rack.
+func redirect(b *broker, req *kmsg.FetchRequest, follower int32) (_ kmsg.Response, answered bool) {
+	resp := emptyFetch(req, 10).(*kmsg.FetchResponse)
+	resp.Topics[0].Partitions[0].PreferredReadReplica = follower
+	return resp, req.Rack == "near" && b.CurrentNode() != follower
+}
+
 func TestRack(t *testing.T) {
 	s := together(t)
 	defer s.wait()
@@ -20,10 +27,8 @@ func TestRack(t *testing.T) {
 			b.SetFollowers("t", 0, []int32{follower})
 			b.ControlKey(int16(kmsg.Fetch), func(r kmsg.Request) (kmsg.Response, error, bool) {
 				b.KeepControl()
-				req := r.(*kmsg.FetchRequest)
-				resp := emptyFetch(req, 10).(*kmsg.FetchResponse)
-				resp.Topics[0].Partitions[0].PreferredReadReplica = follower
-				return resp, nil, req.Rack == "near" && b.CurrentNode() != follower
+				resp, answered := redirect(b, r.(*kmsg.FetchRequest), follower)
+				return resp, nil, answered
 			})
 			fromLeader := b.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}, Nodes: []int32{1 - follower}, Observe: true, Count: -1})
 			set := b.settings("g", "t")
