@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"math"
 	"strconv"
 	"strings"
 	"time"
@@ -32,8 +33,9 @@ func parseAge(text string) (time.Duration, error) {
 	d, err := time.ParseDuration(text)
 	if days, ok := strings.CutSuffix(text, "d"); ok {
 		var n int64
-		if n, err = strconv.ParseInt(days, 10, 32); err == nil {
-			d = time.Duration(n) * 24 * time.Hour
+		if n, err = strconv.ParseInt(days, 10, 32); n > 0 {
+			const day = 24 * time.Hour
+			d = min(time.Duration(n), math.MaxInt64/day) * day
 		}
 	}
 	if err != nil || d <= 0 {

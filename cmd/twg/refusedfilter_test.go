@@ -16,3 +16,12 @@ func TestSinceTakesDaysDatesAndAges(t *testing.T) {
 		}
 	}
 }
+
+func TestAHugeAgeDoesNotWrapAround(t *testing.T) {
+	if age, err := parseAge("213504d"); err != nil || age < 100_000*24*time.Hour {
+		t.Errorf("213504d is %s (%v)", age, err)
+	}
+	if age, err := parseAge("-213503d"); err == nil {
+		t.Errorf("-213503d is %s", age)
+	}
+}
