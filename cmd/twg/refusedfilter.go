@@ -50,29 +50,9 @@ func recordIDText(id [16]byte) string {
 	return fmt.Sprintf("%x-%x-%x-%x-%x", id[:4], id[4:6], id[6:8], id[8:10], id[10:])
 }
 
-// namedDay is the start of the latest day of that name, which may be today.
-func namedDay(name string, now time.Time) (time.Time, bool) {
-	for back := range 7 {
-		day := now.UTC().Truncate(24*time.Hour).AddDate(0, 0, -back)
-		weekday := strings.ToLower(day.Weekday().String())
-		if name == weekday || name == weekday[:3] || name == "today" || name == "yesterday" && back == 1 {
-			return day, true
-		}
-	}
-	return time.Time{}, false
-}
-
 func parseSince(text string, now time.Time) (time.Time, error) {
-	if age, err := parseAge(text); err == nil {
-		return now.Add(-age), nil
+	if t, ok := parseWhen(text, now); ok {
+		return t, nil
 	}
-	if day, ok := namedDay(strings.ToLower(text), now); ok {
-		return day, nil
-	}
-	for _, layout := range []string{time.RFC3339, time.DateTime, time.DateOnly} {
-		if t, err := time.Parse(layout, text); err == nil {
-			return t, nil
-		}
-	}
-	return time.Time{}, usageError("--since %s: write an age (2h, 7d), a day (monday, yesterday), a date (2026-01-31) or a time (2026-01-31T12:00:00Z)", text)
+	return time.Time{}, usageError("--since %s: write %s", text, whenForms)
 }

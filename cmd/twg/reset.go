@@ -6,7 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
+	"time"
 
 	"github.com/twg-io/twg/host/config"
 	"github.com/twg-io/twg/host/pipeline/reset"
@@ -15,14 +15,19 @@ import (
 
 type resetCmd struct {
 	Stream string `help:"Streams whose topic or topic/partition matches; * stands for any text, ? for one character." placeholder:"PATTERN" required:""`
-	Start  string `help:"Where to start over: earliest, latest or a position." default:"earliest"`
+	Start  string `help:"Where to start over: earliest, latest, a position, an age (2h, 7d) or a time (yesterday, 2026-01-31, RFC 3339); days are in UTC." default:"earliest"`
 	Delete bool   `help:"Also delete their old rows from the sink that gates."`
 	interventionFlags
+
+	start resetStart
 }
 
-func (c *resetCmd) Run(ctx context.Context, a *app) error {
-	if _, err := strconv.ParseUint(c.Start, 10, 48); err != nil && c.Start != "earliest" && c.Start != "latest" {
-		return usageError("--start %s: write earliest, latest or a position", c.Start)
+func (c *resetCmd) Run(ctx context.Context, a *app) (err error) {
+	if c.start, err = parseResetStart(c.Start, time.Now()); err != nil {
+		return err
+	}
+	if c.Delete && c.start.At == sdk.StartTimestamp {
+		return usageError("--delete would also delete the rows from before --start %s, which are not read again; leave one of them out", c.Start)
 	}
 	if c.Stream == "" {
 		return usageError("--stream is empty; '*' stands for all streams")
@@ -75,12 +80,13 @@ func (c *resetCmd) plan(ctx context.Context, in *intervention, store sdk.OffsetS
 		return nil, err
 	}
 	for _, o := range offers {
-		if at := c.start(o); at < o.Earliest || at > o.Latest {
+		if at := c.start.in(o); at < o.Earliest || at > o.Latest {
 			return nil, &exitError{exitUsage, in.about(in.p, fmt.Errorf("--start %d: %s reaches from %d to %d", at, o.Stream, o.Earliest, o.Latest))}
 		}
 	}
+	c.start.describe(in, offers)
 	err = in.read(ctx, in.p, func(ctx context.Context) (err error) {
-		steps, err = reset.Plan(ctx, store, offers, c.start)
+		steps, err = reset.Plan(ctx, store, offers, c.start.in)
 		return cmp.Or(err, c.nameLeftOut(ctx, in, offers))
 	})
 	return steps, err
@@ -107,10 +113,10 @@ func (c *resetCmd) survey(ctx context.Context, in *intervention) ([]reset.Offer,
 	ctx, cancel := in.limited(ctx)
 	defer cancel()
 	var store sdk.OffsetStore
-	if c.Start == "latest" { // the backlog may lie in streams that the source must recall
+	if c.start.At == sdk.StartLatest { // the backlog may lie in streams that the source must recall
 		store, _ = in.cfg.Sink.(sdk.OffsetStore)
 	}
-	offers, err := reset.Survey(ctx, in.cfg.Source, store, in.cfg.Limits, streamPattern(c.Stream))
+	offers, err := reset.Survey(ctx, in.cfg.Source, store, in.cfg.Limits, streamPattern(c.Stream), c.start.Goal)
 	if errors.Is(err, reset.ErrNoStream) {
 		err = fmt.Errorf("--stream %s: %w within %s; check the name with twg status, see that the source is allowed to read it, and stop the hosts that run this pipeline", c.Stream, err, c.ConnectTimeout)
 	}
@@ -119,16 +125,6 @@ func (c *resetCmd) survey(ctx context.Context, in *intervention) ([]reset.Offer,
 	}
 	slices.SortFunc(offers, func(a, b reset.Offer) int { return compareStreams(a.Stream, b.Stream) })
 	return offers, nil
-}
-
-func (c *resetCmd) start(o reset.Offer) int64 {
-	if at, err := strconv.ParseInt(c.Start, 10, 64); err == nil {
-		return at
-	}
-	if c.Start == "latest" {
-		return o.Latest
-	}
-	return o.Earliest
 }
 
 func describeReset(in *intervention, steps []reset.Step, old *oldRows) {

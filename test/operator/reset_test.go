@@ -5,6 +5,9 @@ package operator
 import (
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
 )
 
 const resetAll = "twg reset --stream '*' p.hcl"
@@ -57,6 +60,33 @@ func TestResetBeginsWhereItIsTold(t *testing.T) {
 	w.sh(w.suggested(w.sh(catchUp, 1, "~2"))+" --yes", 0)
 	w.catchUpCalmly()
 	w.want("b c d d")
+}
+
+func TestResetToATime(t *testing.T) {
+	w := newWorld(t, from(topic, lake))
+	add := func(partition int32, value string, day int) {
+		r := &kgo.Record{Partition: partition, Value: []byte(value), Timestamp: time.Date(2020, 1, day, 0, 0, 0, 0, time.UTC)}
+		w.must(w.source.client.ProduceSync(t.Context(), r).FirstErr())
+	}
+	add(0, "a", 1)
+	add(0, "b", 3)
+	add(0, "c", 4)
+	add(1, "x", 1)
+	w.catchUpCalmly()
+	w.sh(resetAll+" --yes --start 2020-01-03T02:00:00+02:00", 0, "from 2020-01-03T00:00:00Z on", "orders/0 begins anew at position 1,", "orders/1 begins anew at position 1,")
+	w.catchUpCalmly()
+	w.want("a b b c c x")
+	w.expire(2)
+	w.sh("echo no | "+resetAll+" --start 213504d", 1, "orders/0 may not reach back", "orders/1 begins anew at position 0,")
+}
+
+func TestFilesHaveNoTimeToResetTo(t *testing.T) {
+	w := newWorld(t, from(logFile, lake))
+	w.source.add("a")
+	w.catchUpCalmly()
+	w.sh(resetAll+" --yes --start yesterday", 3, "files have no time")
+	w.catchUpCalmly()
+	w.want("a")
 }
 
 func TestResetLeavesNoSecondaryBehind(t *testing.T) {

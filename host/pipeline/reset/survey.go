@@ -3,7 +3,6 @@ package reset
 import (
 	"context"
 	"errors"
-	"fmt"
 	"sync"
 	"time"
 
@@ -14,7 +13,7 @@ import (
 // Offer is a stream that the source could read now, and the positions it has.
 type Offer struct {
 	sdk.Assignment
-	Earliest, Latest int64
+	Earliest, Goal, Latest int64
 }
 
 // ErrNoStream says that the source has offered none of the wanted streams in time.
@@ -31,7 +30,7 @@ const (
 
 // Survey opens the source to learn about the wanted streams. It reads no record
 // and commits nothing. Unless store is nil, the source can recall its streams.
-func Survey(ctx context.Context, source sdk.Source, store sdk.OffsetStore, limits sdk.Limits, wanted func(sdk.Stream) bool) ([]Offer, error) {
+func Survey(ctx context.Context, source sdk.Source, store sdk.OffsetStore, limits sdk.Limits, wanted func(sdk.Stream) bool, goal Goal) ([]Offer, error) {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 	limits.MaxRecordBytes = max(limits.MaxRecordBytes, maxRecordBytes)
@@ -45,43 +44,13 @@ func Survey(ctx context.Context, source sdk.Source, store sdk.OffsetStore, limit
 	if err != nil {
 		return nil, err
 	}
-	return offers, measure(ctx, reader, offers)
+	return offers, measure(ctx, reader, offers, goal)
 }
 
 func leave(ctx context.Context, r sdk.Reader) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeTime)
 	defer cancel()
 	_ = r.Close(ctx) // nothing was read
-}
-
-func measure(ctx context.Context, r sdk.Reader, offers []Offer) error {
-	earliest, err := resolve(ctx, r, offers, sdk.StartEarliest)
-	if err != nil {
-		return err
-	}
-	latest, err := resolve(ctx, r, offers, sdk.StartLatest)
-	for i, o := range offers {
-		offers[i].Earliest, offers[i].Latest = earliest[o.Stream], latest[o.Stream]
-	}
-	return err
-}
-
-func resolve(ctx context.Context, r sdk.Reader, offers []Offer, at sdk.StartAt) (map[sdk.Stream]int64, error) {
-	var queries []sdk.Query
-	for _, o := range offers {
-		queries = append(queries, sdk.Query{Stream: o.Stream, At: at})
-	}
-	got, err := r.Resolve(ctx, queries)
-	positions := map[sdk.Stream]int64{}
-	for _, x := range got {
-		if x.Position >= 0 {
-			positions[x.Stream] = x.Position
-		}
-	}
-	if err == nil && len(positions) != len(offers) {
-		err = fmt.Errorf("the source knows the %s position of only %d of %d streams; try again", at, len(positions), len(offers))
-	}
-	return positions, err
 }
 
 // listener is the sdk.Events of a source that is never started.
