@@ -38,11 +38,10 @@ func (a *Aborted) Hides(b *Batch) bool {
 }
 
 // Marker takes note of a transaction marker (a control batch with its
-// decompressed payload): an abort ends the producer's oldest aborted
-// transaction.
-func (a *Aborted) Marker(b *Batch, r *Reader) {
+// record): an abort ends the producer's oldest aborted
+// transaction. rec is nil if compaction has emptied the batch.
+func (a *Aborted) Marker(b *Batch, rec *Record) {
 	list := a.first[b.ProducerID]
-	rec := r.Next()
 	if len(list) == 0 || rec == nil || !isAbort(rec.Key) || b.First < list[0] {
 		return
 	}

@@ -54,6 +54,12 @@ type Batch struct {
 // Codec is the number of the compression that Payload has; 0: none.
 func (b *Batch) Codec() int8 { return int8(b.attributes & 7) }
 
+// MayHaveShifted reports whether compaction may have changed the timestamps, given the first record that is left.
+// Redpanda adds that record's delta to the batch's base, and leaves the deltas as they are.
+func (b *Batch) MayHaveShifted(first *Record) bool {
+	return int64(b.Records) != b.Next-b.First && !b.LogAppendTime() && !b.hasDeleteHorizon() && first.TimestampMS != b.firstTimestamp
+}
+
 // LogAppendTime reports whether the broker set the timestamps.
 func (b *Batch) LogAppendTime() bool { return b.attributes&8 != 0 }
 
@@ -62,6 +68,9 @@ func (b *Batch) Transactional() bool { return b.attributes&16 != 0 }
 
 // Control reports whether the batch is a transaction marker.
 func (b *Batch) Control() bool { return b.attributes&32 != 0 }
+
+// hasDeleteHorizon reports whether Kafka's cleaner has chosen the base of the timestamps.
+func (b *Batch) hasDeleteHorizon() bool { return b.attributes&64 != 0 }
 
 // Read reads the batch at the start of in and returns it with what follows.
 func Read(in []byte) (Batch, []byte, error) {

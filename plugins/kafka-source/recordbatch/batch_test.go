@@ -239,7 +239,7 @@ func TestAborted(t *testing.T) {
 		if b.Control() {
 			var r Reader
 			r.Reset(&b, b.Payload)
-			a.Marker(&b, &r)
+			a.Marker(&b, r.Next())
 		}
 	}
 }

@@ -47,6 +47,7 @@ func TestCursorsGainLandmarks(t *testing.T) {
 	}{
 		"from the start":     {0, past{}, 3, `[[0,0],[1,10],[2,20]],"landmarks":[[0,1000],[10,1010],[20,1020]]`},
 		"after an upgrade":   {25, past{epochs: allThree}, 1, `[[0,0],[1,10],[2,20]],"landmarks":[[25,1025]]`},
+		"idle at an upgrade": {30, past{allThree, landmarks{{10, 1010}}}, 1, `[[0,0],[1,10],[2,20]],"landmarks":[[10,1010],[29,1029]]`},
 		"at an idle end":     {30, past{}, 1, `[[2,29]],"landmarks":[[29,1029]]`},
 		"below a former one": {25, past{allThree, landmarks{{10, 1010}, {25, 7}}}, 1, `[[0,0],[1,10],[2,20]],"landmarks":[[10,1010],[25,1025]]`},
 	} {

@@ -110,9 +110,6 @@ func TestALandmarkThatCannotBeFetched(t *testing.T) {
 
 func TestWhatIsNoFork(t *testing.T) {
 	t.Parallel()
-	other := func(lastDelta int32) []byte {
-		return sealed(kmsg.RecordBatch{Magic: 2, FirstOffset: 20, LastOffsetDelta: lastDelta, NumRecords: 1, Records: (&kmsg.Record{Length: 6}).AppendTo(nil)})
-	}
 	for name, c := range map[string]struct {
 		times   int32
 		code    int16
@@ -120,8 +117,9 @@ func TestWhatIsNoFork(t *testing.T) {
 	}{
 		"expired":                  {-1, kerr.OffsetOutOfRange.Code, nil},
 		"compacted away":           {-1, 0, nil},
-		"a compacted batch":        {-1, 0, other(1)},
-		"a wrong offset, one time": {1, 0, other(0)},
+		"shifted by compaction":    {-1, 0, leftOf(2, 0, kmsg.Record{TimestampDelta64: 5})},
+		"its neighbour is left":    {-1, 0, leftOf(2, 0, kmsg.Record{OffsetDelta: 1})},
+		"a wrong offset, one time": {1, 0, leftOf(1, 0, kmsg.Record{})},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := threeEpochs(t)

@@ -10,7 +10,7 @@ import (
 // Brokers that are restored from a snapshot give out leader epochs a second time, and see no
 // difference between the two logs. But all records of such an epoch are new, so any one shows it.
 
-// landmark is the first record that was seen of an epoch. It is known by its timestamp
+// landmark is the first record or marker that was seen of an epoch. It is known by its timestamp
 // alone, since a proxy may mask or decrypt its content differently each time.
 type landmark struct{ position, timestampMS int64 }
 
@@ -66,7 +66,7 @@ func (r *reader) lookAt(ctx context.Context, x *run, m landmark) (sighting, erro
 			return noRecord, err
 		}
 		switch found, err := r.landmarkIn(batches, m.position); {
-		case found == nil:
+		case found == nil || found.position != m.position:
 			return noRecord, err
 		case *found == m:
 			return sameRecord, nil
@@ -75,11 +75,10 @@ func (r *reader) lookAt(ctx context.Context, x *run, m landmark) (sighting, erro
 	return otherRecord, nil
 }
 
-// landmarkIn returns nil unless the first batch has the record. It does not rely on
-// the timestamps of a batch that compaction has taken records from.
+// landmarkIn returns the first batch's first record from a position on, or nil.
 func (r *reader) landmarkIn(batches []byte, position int64) (*landmark, error) {
 	b, _, err := recordbatch.Read(batches)
-	if err != nil || b.First > position || int64(b.Records) != b.Next-b.First {
+	if err != nil || b.First > position || b.Records == 0 {
 		return nil, err
 	}
 	r.expanding.Lock()
@@ -96,9 +95,13 @@ func (r *reader) landmarkIn(batches []byte, position int64) (*landmark, error) {
 func findLandmark(b *recordbatch.Batch, payload []byte, position int64) (*landmark, error) {
 	var records recordbatch.Reader
 	records.Reset(b, payload)
-	for rec := records.Next(); rec != nil; rec = records.Next() {
-		if rec.Offset == position {
-			return &landmark{position, rec.TimestampMS}, nil
+	rec := records.Next()
+	if rec != nil && b.MayHaveShifted(rec) {
+		return nil, nil
+	}
+	for ; rec != nil; rec = records.Next() {
+		if rec.Offset >= position {
+			return &landmark{rec.Offset, rec.TimestampMS}, nil
 		}
 	}
 	return nil, records.Err()

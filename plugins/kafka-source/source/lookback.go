@@ -13,6 +13,7 @@ import (
 // A cut shows in the leader epoch of the last record that was read. A run that begins without a cursor
 // at the end of its log has none, and may get none for days. So it fetches the batch below its start,
 // and makes a cursor of that one's epoch. The batch may be gone or unreadable; the run then does without.
+// A run whose last epoch lacks a landmark gets one in the same way.
 
 const (
 	lookBackTries = 3
@@ -82,7 +83,7 @@ func (r *reader) planLookBack(x *run, p *kmsg.FetchResponseTopicPartition) {
 		}
 	default:
 		x.back.wanted = false
-		r.warn("the last batch cannot be fetched, so a truncation before the next record could go unnoticed", "", "partition", x.partition().String(), "position", x.next)
+		r.warn("the last batch cannot be fetched, so a truncation or restore before the next record could go unnoticed", "", "partition", x.partition().String(), "position", x.next)
 		r.releaseLag(x)
 	}
 }
@@ -92,19 +93,31 @@ func (r *reader) planLookBack(x *run, p *kmsg.FetchResponseTopicPartition) {
 func (r *reader) readBack(x *run, p *kmsg.FetchResponseTopicPartition, crowded bool) (part, bool) {
 	b, _, err := recordbatch.Read(p.RecordBatches)
 	if err == nil && x.follows(&b) {
-		cursor := r.replaceEpochs(x, x.next, history{{b.LeaderEpoch, b.First}})
-		if m, _ := r.landmarkIn(p.RecordBatches, b.First); m != nil && !b.Control() {
-			cursor.past.landmarks = landmarks{*m}
-		}
-		x.back.found = true
-		r.noteTransaction(x, p)
 		r.lookedBackMS.Store(r.table.now().UnixMilli())
-		return cursor, true
+		return r.learnFrom(x, &b, p)
 	}
 	if crowded && p.ErrorCode == 0 && p.LastStableOffset == x.next {
 		x.back.hadNoRoom()
 	}
 	return part{}, false
+}
+
+// learnFrom makes a cursor of the last batch, unless that tells nothing new.
+func (r *reader) learnFrom(x *run, b *recordbatch.Batch, p *kmsg.FetchResponseTopicPartition) (part, bool) {
+	epochs, marks := x.epochs, x.landmarksBelow(x.next)
+	if len(epochs) == 0 {
+		epochs = history{{b.LeaderEpoch, b.First}}
+	}
+	if m, _ := r.landmarkIn(p.RecordBatches, max(b.First, epochs[len(epochs)-1].from)); m != nil && b.LeaderEpoch == epochs.last() {
+		marks = marks.with(*m)
+	} else if len(x.epochs) > 0 {
+		x.back.wanted = false
+		return part{}, false
+	}
+	cursor := r.replaceEpochs(x, x.next, epochs)
+	cursor.past.landmarks, x.back.found = marks, true
+	r.noteTransaction(x, p)
+	return cursor, true
 }
 
 // follows reports whether b ends at the run's position, and has an epoch that can be true.

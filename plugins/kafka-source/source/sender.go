@@ -158,7 +158,7 @@ func (s *sender) note(r *run, b *recordbatch.Batch) {
 	}
 }
 
-// noteLandmark makes a cursor for a record that is about to be sent.
+// noteLandmark makes a cursor for a record that is about to be sent or passed.
 func (r *run) noteLandmark(rec *recordbatch.Record) {
 	p := r.sentPast()
 	r.notePast(past{p.epochs, p.landmarks.with(landmark{rec.Offset, rec.TimestampMS})}, rec.Offset)
@@ -173,7 +173,7 @@ func (r *run) notePast(p past, at int64) {
 
 func (s *sender) payload(ctx context.Context, r *run, b *recordbatch.Batch) error {
 	if b.Control() {
-		s.aborted.Marker(b, &s.records)
+		s.marker(r, b, s.records.Next())
 	} else if err := s.rows(ctx, r, b); err != nil {
 		return err
 	}
@@ -181,4 +181,11 @@ func (s *sender) payload(ctx context.Context, r *run, b *recordbatch.Batch) erro
 		return unreadable(r, b.Next, err)
 	}
 	return nil
+}
+
+func (s *sender) marker(r *run, b *recordbatch.Batch, rec *recordbatch.Record) {
+	s.aborted.Marker(b, rec)
+	if rec != nil && r.sentPast().lacksLandmark() {
+		r.noteLandmark(rec)
+	}
 }

@@ -108,10 +108,10 @@ type run struct {
 func (x *run) beginWith(p past) {
 	x.epochs, x.unproven = p.epochs, x.next > 0
 	x.past.Store(&p)
-	switch {
-	case len(p.epochs) == 0 && x.next > 0:
+	if len(p.epochs) == 0 && x.next > 0 || p.lacksLandmark() {
 		x.back = lookBack{wanted: true, tries: lookBackTries}
-	case len(p.epochs) > 0 && strings.Contains(x.stream.Incarnation, cutMark): // it may be stored only under the name before
+	}
+	if len(p.epochs) > 0 && strings.Contains(x.stream.Incarnation, cutMark) { // it may be stored only under the name before
 		x.notePast(p, x.next)
 	}
 }
