@@ -76,7 +76,7 @@ func (b *builder) deleteFilledKey() *verdict {
 		return nil
 	}
 	b.takeBack()
-	if v := b.reader.waiting(); v != nil {
+	if v := b.reader.lacksSchema(); v != nil {
 		return v
 	}
 	if errors.Is(c.err, errKey) {

@@ -52,7 +52,7 @@ func (b *builder) deletesRow() (bool, error) {
 func (b *builder) deleteOwnKey() *verdict {
 	b.root.fill(b.reader.root)
 	b.fillCells(ofDelete)
-	v := cmp.Or(b.reader.waiting(), b.keyless(), b.unreadable(b.indexOf(b.spec.EventTime)))
+	v := cmp.Or(b.reader.lacksSchema(), b.keyless(), b.unreadable(b.indexOf(b.spec.EventTime)))
 	if v == nil {
 		b.commitDelete(true)
 	} else {

@@ -22,7 +22,7 @@ func (b *builder) checkIdentity(before value.Value) *verdict {
 			return refuse(sdk.RefusedByContract, c.Name, errOutsideIdentity)
 		}
 	}
-	return b.reader.waiting()
+	return b.reader.lacksSchema()
 }
 
 func (b *builder) mayBeOfPostgres() bool {

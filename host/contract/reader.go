@@ -74,10 +74,10 @@ func (r *reader) read() {
 	}
 }
 
-// waiting is not nil if what was asked of the record needs a schema first.
-func (r *reader) waiting() *verdict {
+// lacksSchema is not nil if what was asked of the record needs a schema, which may yet come.
+func (r *reader) lacksSchema() *verdict {
 	for _, d := range [...]*decoded{&r.decoded, &r.keyPart} {
-		if d.of == r.serial && errors.Is(d.err, value.ErrPending) {
+		if d.of == r.serial && (errors.Is(d.err, value.ErrPending) || errors.Is(d.err, value.ErrNoSchema)) {
 			return undecoded(d.err)
 		}
 	}

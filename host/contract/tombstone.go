@@ -101,7 +101,7 @@ func (b *builder) takeTombstone() *verdict {
 		return filtered
 	}
 	v := b.deleteByRecordKey()
-	if v != nil && !v.pending() && b.debezium() {
+	if v != nil && b.debezium() && b.reader.lacksSchema() == nil {
 		return filtered // the delete event before it did the work, or was refused
 	}
 	return v

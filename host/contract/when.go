@@ -13,7 +13,7 @@ func (b *builder) testWhen() (claim, *verdict) {
 	case holds:
 		return claims, nil
 	case errors.Is(err, expr.ErrUnknown):
-		return cannotTell, b.reader.waiting()
+		return cannotTell, b.reader.lacksSchema()
 	case errors.Is(err, expr.ErrCost), err == errNeedsUnchanged:
 		return claims, refuse(sdk.RefusedByContract, "when", err)
 	}
@@ -26,7 +26,7 @@ func (b *builder) match(p *expr.Program) (bool, error) {
 	}
 	holds, err := b.withholding.MatchPartial(p)
 	switch {
-	case err != nil && b.reader.waiting() != nil:
+	case err != nil && b.reader.lacksSchema() != nil:
 		return false, expr.ErrUnknown
 	case errors.Is(err, expr.ErrUnknown):
 		return false, errNeedsUnchanged

@@ -14,10 +14,11 @@ type ID struct {
 	GUID   [16]byte
 }
 
-func (id ID) isNumber() bool { return id.GUID == [16]byte{} }
+// IsNumber is false for a GUID.
+func (id ID) IsNumber() bool { return id.GUID == [16]byte{} }
 
 func (id ID) String() string {
-	if id.isNumber() {
+	if id.IsNumber() {
 		return strconv.Itoa(id.Number)
 	}
 	g := id.GUID
@@ -35,7 +36,7 @@ func (c *Client) ByID(ctx context.Context, id ID) (*Schema, error) {
 }
 
 func (c *Client) find(ctx context.Context, id ID) (sr.Schema, error) {
-	if id.isNumber() {
+	if id.IsNumber() {
 		return c.api.SchemaByID(ctx, id.Number)
 	}
 	found, err := c.api.SchemaByGUID(ctx, id.String())

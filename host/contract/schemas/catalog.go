@@ -57,6 +57,11 @@ type unknownID struct {
 func (u unknownID) Error() string { return fmt.Sprintf("schema %s has not been fetched yet", u.id) }
 func (u unknownID) Unwrap() error { return value.ErrPending }
 
+// noSchema makes an error a value.ErrNoSchema.
+type noSchema struct{ error }
+
+func (noSchema) Is(target error) bool { return target == value.ErrNoSchema }
+
 // lookup does no I/O.
 func (c *catalog) lookup(id registry.ID) (*schema, error) {
 	if e := c.get(id); e.schema != nil || time.Now().Before(e.expires) {
@@ -83,7 +88,7 @@ func (c *catalog) fetch(ctx context.Context, id registry.ID) error {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	default:
-		c.put(id, entry{verdict: fmt.Errorf("schema %s is invalid: %w", id, err), expires: time.Now().Add(verdictLife)})
+		c.put(id, entry{verdict: noSchema{fmt.Errorf("schema %s is invalid: %w", id, err)}, expires: time.Now().Add(verdictLife)})
 	}
 	return nil
 }
@@ -96,6 +101,9 @@ func (c *catalog) missing(id registry.ID, answer error) error {
 	}
 	if time.Since(since) < patience {
 		return fmt.Errorf("%w; its records are refused if that lasts for a minute", answer)
+	}
+	if isPlausible(id) {
+		answer = noSchema{answer}
 	}
 	c.put(id, entry{missingSince: since, verdict: answer, expires: time.Now().Add(verdictLife)})
 	return nil

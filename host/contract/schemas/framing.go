@@ -30,8 +30,10 @@ func unframe(b []byte) (id registry.ID, body []byte, framed bool) {
 // looksPrefixed is stricter, since bare Avro often begins with a zero: all of Debezium's inserts do.
 func looksPrefixed(b []byte) bool {
 	id, _, _ := unframe(b)
-	return id.Number > 0 && id.Number < 1<<24
+	return isPlausible(id)
 }
+
+func isPlausible(id registry.ID) bool { return !id.IsNumber() || id.Number > 0 && id.Number < 1<<24 }
 
 func parseIDHeader(h []byte) (id registry.ID, indexes []byte, ok bool) {
 	if len(h) >= guidBytes && h[0] == 1 {

@@ -25,6 +25,8 @@ const (
 var (
 	// ErrPending says nothing about the record: try again when its schema is known.
 	ErrPending = errors.New("the record's schema is not known yet")
+	// ErrNoSchema says nothing about the record either, but refuses it: its schema is no longer waited for.
+	ErrNoSchema = errors.New("the registry has no usable schema for the record")
 	// ErrOtherKind passes a record on to the topic's next contract.
 	ErrOtherKind = errors.New("the record is another kind of message")
 
