@@ -40,18 +40,27 @@ func newDrift(p *checkedPipeline, secrets *config.Secrets) *drift {
 
 // watch logs each finding once, until ctx ends.
 func (d *drift) watch(ctx context.Context, log *slog.Logger) {
-	for said := map[string]bool{}; d != nil && ctx.Err() == nil; {
+	for said := (findings{}); d != nil && ctx.Err() == nil; {
+		for _, err := range d.contracts.Recheck(ctx) {
+			said.once(log.Error, err.Error())
+		}
 		d.askRegistries(ctx, log)
 		for _, line := range driftLines(d.view()) {
-			if !said[line] {
-				said[line] = true
-				log.Info(line)
-			}
+			said.once(log.Info, line)
 		}
 		select {
 		case <-time.After(driftEvery):
 		case <-ctx.Done():
 		}
+	}
+}
+
+type findings map[string]bool
+
+func (f findings) once(say func(string, ...any), line string) {
+	if !f[line] {
+		f[line] = true
+		say(line)
 	}
 }
 

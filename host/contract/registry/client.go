@@ -56,6 +56,8 @@ func New(r spec.Registry, via http.RoundTripper) (*Client, error) {
 	return &Client{name: title(r), api: api, secrets: secrets(r)}, err
 }
 
+func (c *Client) String() string { return c.name }
+
 func title(r spec.Registry) string {
 	if r.Name == "" {
 		return "registry"

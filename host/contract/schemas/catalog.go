@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/twg-io/twg/host/contract/registry"
@@ -23,8 +24,9 @@ const (
 
 // catalog has the schemas of one registry that records have named so far.
 type catalog struct {
-	client *registry.Client
-	choice registry.Choice
+	client   *registry.Client
+	choice   registry.Choice
+	rechecks atomic.Uint64
 
 	mu      sync.Mutex
 	entries map[registry.ID]entry
@@ -34,7 +36,7 @@ type catalog struct {
 }
 
 type entry struct {
-	schema *schema
+	schema *issued
 	// verdict refuses records until it expires.
 	verdict      error
 	expires      time.Time
@@ -63,8 +65,8 @@ type noSchema struct{ error }
 func (noSchema) Is(target error) bool { return target == value.ErrNoSchema }
 
 // lookup does no I/O.
-func (c *catalog) lookup(id registry.ID) (*schema, error) {
-	if e := c.get(id); e.schema != nil || time.Now().Before(e.expires) {
+func (c *catalog) lookup(id registry.ID) (*issued, error) {
+	if e := c.get(id); e.schema != nil && e.schema.objection() == nil || time.Now().Before(e.expires) {
 		return e.schema, e.verdict
 	}
 	return nil, unknownID{c, id}
@@ -75,6 +77,14 @@ func (c *catalog) fetch(ctx context.Context, id registry.ID) error {
 	if _, err := c.lookup(id); !errors.Is(err, value.ErrPending) {
 		return nil
 	}
+	if disputed := c.get(id).schema; disputed != nil {
+		c.recheck(ctx, disputed)
+		return disputed.objection()
+	}
+	return c.learn(ctx, id)
+}
+
+func (c *catalog) learn(ctx context.Context, id registry.ID) error {
 	found, err := c.client.ByID(ctx, id)
 	if errors.Is(err, registry.ErrNotFound) {
 		return c.missing(id, err)
@@ -84,7 +94,7 @@ func (c *catalog) fetch(ctx context.Context, id registry.ID) error {
 	}
 	switch s, err := parseRegistered(ctx, found, c.choice); {
 	case err == nil:
-		c.put(id, entry{schema: s})
+		c.put(id, entry{schema: &issued{schema: s, id: id, first: s, confirmed: time.Now()}})
 	case ctx.Err() != nil:
 		return ctx.Err()
 	default:

@@ -25,7 +25,7 @@ type expected struct {
 }
 
 func (r *reading) newDecoder(header value.Header) value.Decoder {
-	return &decoder{reading: r, header: header, primitive: r.format.Primitive(), writers: map[writerKey]*schema{}}
+	return &decoder{reading: r, header: header, primitive: r.format.Primitive(), writers: map[writerKey]resolved{}}
 }
 
 type decoder struct {
@@ -33,7 +33,7 @@ type decoder struct {
 	header value.Header
 	// primitive says that only keys have a schema.
 	primitive bool
-	writers   map[writerKey]*schema
+	writers   map[writerKey]resolved
 	protobuf  protobuf.Decoder
 }
 

@@ -30,6 +30,7 @@ type Loaded struct {
 	Pins []Pin
 	// registries are by the name of a contract with a pin.
 	registries map[string]*registry.Client
+	catalogs   map[spec.Registry]*catalog
 }
 
 // Pin is the version of a subject that a contract reads its records as.
@@ -43,7 +44,7 @@ type Pin struct {
 // contracts are at fault.
 func Load(ctx context.Context, specs []spec.Contract, routes spec.Routes, o Options) (*Loaded, error) {
 	l := loader{Options: o, routes: routes, catalogs: map[spec.Registry]*catalog{}}
-	l.loaded = &Loaded{registries: map[string]*registry.Client{}}
+	l.loaded = &Loaded{registries: map[string]*registry.Client{}, catalogs: l.catalogs}
 	compiled, err := l.compileAll(ctx, specs)
 	if err == nil {
 		l.loaded.Set, err = contract.NewSet(compiled, routes)

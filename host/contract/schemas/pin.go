@@ -50,7 +50,8 @@ func (l *loader) pin(ctx context.Context, c *spec.Contract, r *reading) error {
 	if r.value.schema, err = parseRegistered(ctx, found, r.catalog.choice); err != nil {
 		return problem(c, "subject", "Invalid schema", fmt.Sprintf("Version %d of %q: %v", found.Version, subject, err))
 	}
-	r.catalog.put(registry.ID{Number: found.ID}, entry{schema: r.value.schema})
+	id := registry.ID{Number: found.ID}
+	r.catalog.put(id, entry{schema: &issued{schema: r.value.schema, id: id}})
 	l.loaded.Pins = append(l.loaded.Pins, Pin{c.Name, subject, found.Version, found.ID})
 	l.loaded.registries[c.Name] = r.catalog.client
 	return nil

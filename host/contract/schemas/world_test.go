@@ -27,9 +27,10 @@ const idField = `{"name":"id","type":"long"}`
 // world is a registry, and contracts for the topic t.
 type world struct {
 	*testing.T
-	fake    schemaregistry.Fake
-	offline bool
-	loaded  *Loaded
+	fake      schemaregistry.Fake
+	offline   bool
+	loaded    *Loaded
+	converter *contract.Converter
 }
 
 func record(name string, fields ...string) string {
@@ -55,6 +56,7 @@ func (w *world) load(contracts ...spec.Contract) (err error) {
 	}
 	routes := spec.Routes{Topics: map[string][]string{"t": names}}
 	w.loaded, err = Load(w.Context(), contracts, routes, Options{Offline: w.offline, Transport: &w.fake})
+	w.converter = nil
 	return err
 }
 
@@ -104,8 +106,11 @@ func (w *world) convert(texts []string, record func([]byte) *frame.Record) []str
 	w.must(err)
 	view, err := frame.Open(encoded)
 	w.must(err)
-	for converter := w.loaded.Set.NewConverter(contract.Upsert); ; {
-		typed, _, err := converter.Convert(view, nil)
+	if w.converter == nil {
+		w.converter = w.loaded.Set.NewConverter(contract.Upsert)
+	}
+	for {
+		typed, _, err := w.converter.Convert(view, nil)
 		if !errors.Is(err, value.ErrPending) {
 			w.must(err)
 			return w.spell(&sdk.Batch{Frame: view, Typed: typed})

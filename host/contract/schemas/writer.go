@@ -23,6 +23,12 @@ type writerKey struct {
 	reader *schema
 }
 
+// resolved is a writer's schema as a reader sees it.
+type resolved struct {
+	writer *issued
+	schema *schema
+}
+
 func (d *decoder) byPrefix(b []byte, reader *schema) (written, error) {
 	if !d.framed {
 		return written{schema: reader, body: b}, nil
@@ -73,8 +79,8 @@ func (d *decoder) writer(k writerKey) (*schema, error) {
 }
 
 func (d *decoder) registered(k writerKey) (*schema, error) {
-	if s := d.writers[k]; s != nil {
-		return s, nil
+	if r, ok := d.writers[k]; ok && r.writer.objection() == nil {
+		return r.schema, nil
 	}
 	s, err := d.catalog.lookup(k.id)
 	if err != nil {
@@ -83,6 +89,6 @@ func (d *decoder) registered(k writerKey) (*schema, error) {
 	if len(d.writers) == keptWriters {
 		clear(d.writers)
 	}
-	d.writers[k] = s.as(k.reader)
-	return d.writers[k], nil
+	d.writers[k] = resolved{s, s.as(k.reader)}
+	return d.writers[k].schema, nil
 }

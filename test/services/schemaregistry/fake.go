@@ -59,6 +59,13 @@ func (f *Fake) id(s Schema) int {
 	return 1 + slices.IndexFunc(f.schemas, func(other Schema) bool { return reflect.DeepEqual(s, other) })
 }
 
+// Wipe forgets all schemas, so their ids are given out again.
+func (f *Fake) Wipe() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.schemas, f.subjects = nil, nil
+}
+
 // FailWith answers every request with a status, as a proxy would. Zero ends that.
 func (f *Fake) FailWith(status int) {
 	f.mu.Lock()
