@@ -65,9 +65,12 @@ func title(r spec.Registry) string {
 	return fmt.Sprintf("registry %q", r.Name)
 }
 
-// BySubject returns a version of a subject, or the latest for zero.
+// BySubject returns a version of a subject, also a soft-deleted one, or the latest for zero.
 func (c *Client) BySubject(ctx context.Context, subject string, version int) (*Schema, error) {
 	var s *Schema
+	if version != 0 {
+		ctx = sr.WithParams(ctx, sr.ShowDeleted)
+	}
 	found, err := c.api.SchemaByVersion(ctx, subject, cmp.Or(version, latest))
 	if err == nil {
 		s, err = c.complete(ctx, found)

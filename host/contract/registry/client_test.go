@@ -128,3 +128,17 @@ func TestARedirectDoesNotLeaveTLS(t *testing.T) {
 		t.Fatal(requests, err)
 	}
 }
+
+func TestOnlyANamedVersionMayBeSoftDeleted(t *testing.T) {
+	c, _ := New(nowhere, transport(func(r *http.Request) (*http.Response, error) {
+		if r.URL.Query().Get("deleted") == "true" {
+			return answering(200, `{"schema":"x"}`, nil)(r)
+		}
+		return answering(404, `{"error_code":40401}`, nil)(r)
+	}))
+	for version, want := range map[int]error{0: ErrNotFound, 1: nil} {
+		if _, err := c.BySubject(t.Context(), "s", version); !errors.Is(err, want) {
+			t.Errorf("version %d: %v, want %v", version, err, want)
+		}
+	}
+}

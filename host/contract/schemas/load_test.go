@@ -161,7 +161,7 @@ func TestProblemsNameTheirAttribute(t *testing.T) {
 		{}:                                    "format: Missing schema",
 		{Registry: main}:                      "format: Wrong format",
 		{Registry: main, Subject: "gone"}:     "subject: Unknown subject",
-		{Registry: main, Version: 2}:          "subject: Unknown subject or version",
+		{Registry: main, Version: 2}:          "version: Unknown subject or version",
 		{Registry: main, Subject: ":.eu:t"}:   "subject: Subject with a context",
 		{Registry: &spec.Registry{URL: "no"}}: "registry: Unusable registry",
 		{File: two, Subject: "s"}:             "subject: Unused",

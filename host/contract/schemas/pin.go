@@ -60,8 +60,10 @@ func (l *loader) pin(ctx context.Context, c *spec.Contract, r *reading) error {
 func fetchSubject(ctx context.Context, c *spec.Contract, from *registry.Client, subject string) (*registry.Schema, error) {
 	found, err := from.BySubject(ctx, subject, c.Schema.Version)
 	switch {
+	case errors.Is(err, registry.ErrNotFound) && c.Schema.Version != 0:
+		return nil, problem(c, "version", "Unknown subject or version", err.Error()+". Check both; a schema that was deleted and registered again has a new version")
 	case errors.Is(err, registry.ErrNotFound):
-		return nil, problem(c, "subject", "Unknown subject or version", err.Error()+". Register the schema first, or set another subject")
+		return nil, problem(c, "subject", "Unknown subject or version", err.Error()+". Register the schema first, or set another subject. If it was deleted, set schema_file instead")
 	case errors.Is(err, registry.ErrRejected):
 		return nil, problem(c, "registry", "Unusable registry", err.Error())
 	case err != nil:
