@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/twg-io/twg/host/admin/view"
+	"github.com/twg-io/twg/host/offsetstore"
 	"github.com/twg-io/twg/host/recovery"
 	"github.com/twg-io/twg/host/typed"
 	"github.com/twg-io/twg/sdk"
@@ -65,7 +66,7 @@ func (r workerRecoverer) worker(stop <-chan struct{}) *recovery.Worker {
 	sink := r.tables.Wrap(r.sink, typed.Use{Path: typed.Rebuild, Room: c.Budget})
 	return recovery.New(recovery.Config{
 		Lane: r.lane, Pipeline: r.pipeline, Owner: r.owner, Raw: r.raw, Store: r.store, Sink: sink, Limits: r.limits,
-		InOrder: recovery.InOrder(r.sink, r.caps), Blocked: r.tables.Blocked,
+		InOrder: recovery.InOrder(r.sink, r.caps), Predecessors: offsetstore.Predecessors, Blocked: r.tables.Blocked,
 		WindowRows: c.WindowRows, WindowDuration: c.WindowDuration, LeaseTTL: c.LeaseTTL, Budget: c.Budget, Interval: c.Interval,
 		Attempts: r.tables.Attempts(r.attempts), Stop: stop, Logger: r.log,
 		Alarm: r.alarm,

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/twg-io/twg/host/offsetstore"
 	"github.com/twg-io/twg/host/recovery"
 	"github.com/twg-io/twg/host/typed"
 	"github.com/twg-io/twg/internal/grace"
@@ -26,7 +27,7 @@ func (sec *secondaries) addWorkers() {
 		w := recovery.New(recovery.Config{
 			Lane: s.Name, Pipeline: sec.cfg.Name, Owner: sec.cfg.Owner, Limits: sec.cfg.Limits,
 			Raw: sec.cfg.Sink.(sdk.Replayer), Store: sec.store.(sdk.RecoveryStore), Sink: sec.recoverySink(s),
-			Check: sec.workerCheck(s), InOrder: recovery.InOrder(s.Recovery, s.Caps), Blocked: s.Tables.Blocked,
+			Check: sec.workerCheck(s), InOrder: recovery.InOrder(s.Recovery, s.Caps), Predecessors: offsetstore.Predecessors, Blocked: s.Tables.Blocked,
 			WindowRows: cmp.Or(c.WindowRows, DefaultWindowRows), WindowDuration: cmp.Or(c.WindowDuration, DefaultWindowDuration),
 			LeaseTTL: cmp.Or(c.LeaseTTL, DefaultLeaseTTL), Budget: cmp.Or(c.Budget, DefaultRecoveryBudget),
 			Interval: cmp.Or(c.Interval, DefaultInterval), Attempts: s.attempts(),

@@ -33,6 +33,8 @@ type Config struct {
 	OwnCoverage bool
 	// InOrder is set for a sink that takes each stream in order: see follow.go.
 	InOrder sdk.Inventory
+	// Predecessors gives the earlier names of a stream that was reset or cut. InOrder needs it.
+	Predecessors func(sdk.Stream) []sdk.Stream
 	// Blocked, if set, reports that a stream cannot be written now. Its windows are
 	// not even read until their leases are over.
 	Blocked func(sdk.Stream) bool

@@ -25,8 +25,9 @@ func (r *Worker) plan(ctx context.Context, streams []sdk.Stream, o Options) erro
 	if err != nil {
 		return err
 	}
+	var earlier unsent
 	if r.cfg.InOrder != nil {
-		o.Windows = 1
+		o.Windows, earlier = 1, unsentInOrder(known, o)
 	}
 	if o.Windows == 0 {
 		o.Windows = max(maxWindows/max(len(known), 1), minWindows)
@@ -43,7 +44,9 @@ func (r *Worker) plan(ctx context.Context, streams []sdk.Stream, o Options) erro
 			k.ToRetry = r.pendingRetries(k, o)
 		}
 		r.reportLost(k.Stream, k.Unrecoverable(Options{}))
-		want = append(want, Plan(k, r.scaleToSpread(k.Stream, o))...)
+		if earlier == nil || !earlier.hasAnyOf(r.cfg.Predecessors(k.Stream)) {
+			want = append(want, Plan(k, r.scaleToSpread(k.Stream, o))...)
+		}
 	}
 	faultpoint.Hit("plan")
 	if len(want) > 0 {

@@ -5,6 +5,8 @@ package operator
 import (
 	"strings"
 	"testing"
+
+	"github.com/twmb/franz-go/pkg/kgo"
 )
 
 const amountsByID = "select string_agg(id || '=' || amount, ' ' order by id) from orders"
@@ -29,6 +31,25 @@ func TestResetFillsAnEmptiedTypedTable(t *testing.T) {
 	w.sh("twg reset --stream orders --yes p.hcl", 0)
 	w.sh(catchUp, 0)
 	w.wantAnswer(amountsByID, "1=3 2=4")
+}
+
+func TestADeleteAfterAResetWaitsForASecondarysBacklog(t *testing.T) {
+	w := newTypedWorld(t, "upsert", true)
+	w.blocks = strings.Replace(w.blocks, `instance_id = "i"`, "", 1)
+	w.write("p.hcl", 0, `role = "ingest"`)
+	w.produce(0, 3000, func(i int) string { return order(i, 1) })
+	w.sh(catchUp, 0)
+	w.sh(resetAll+" --start latest --yes", 0)
+	w.must(w.source.client.ProduceSync(t.Context(), &kgo.Record{Key: []byte("2999")}).FirstErr())
+	w.sh(catchUp, 0)
+	w.write("p.hcl", 0, "")
+	w.sh(catchUp, 0)
+	w.wantAnswer("select array[count(*), max(id)] from orders", "{2999,2998}")
+
+	w.blocks = strings.NewReplacer(`"db"`, `"later"`, ".orders", ".later").Replace(w.blocks)
+	w.write("p.hcl", 0, "")
+	w.sh("twg recover --sink later --orphans p.hcl", 0)
+	w.wantAnswer("select array[count(*), max(id)] from later", "{2999,2998}")
 }
 
 func TestSkipARecordOfATypedTable(t *testing.T) {
