@@ -62,3 +62,13 @@ func TestALastBatchWithoutALandmarkLeavesTheCursor(t *testing.T) {
 		t.Errorf("looked %d times", looks.Load())
 	}
 }
+
+func TestALandmarkAloneDoesNotWaitForTheQuota(t *testing.T) {
+	t.Parallel()
+	b := threeEpochs(t)
+	looks := answerFetches(b, 29, -1, func(r *kmsg.FetchResponse) error { r.Topics, r.ThrottleMillis = nil, 1; return nil })
+	h, said := resume(t, b, 30, past{epochs: allThree})
+	if h.until("lag", func() bool { return len(h.ends) == 1 }); looks.Load() != 1 || !said.has("could go unnoticed") {
+		t.Errorf("looked %d times; want once, and a warning", looks.Load())
+	}
+}

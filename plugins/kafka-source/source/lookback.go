@@ -53,6 +53,9 @@ func (r *reader) overQuota(runs []*run) {
 	tried := slices.DeleteFunc(slices.Clone(runs), func(x *run) bool { return !x.back.asked })
 	for _, x := range tried {
 		x.back.throttled(r.table.now(), time.UnixMilli(r.lookedBackMS.Load()))
+		if len(x.epochs) > 0 { // a landmark alone is not worth holding up the other runs
+			x.back.tries = 0
+		}
 	}
 	if len(tried) > 0 {
 		r.table.retryLater(tried[0], 0)
