@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/twg-io/twg/host/config"
+	"github.com/twg-io/twg/host/offsetstore"
 	"github.com/twg-io/twg/host/pipeline/reset"
 	"github.com/twg-io/twg/sdk"
 )
@@ -129,10 +130,17 @@ func (c *resetCmd) survey(ctx context.Context, in *intervention) ([]reset.Offer,
 
 func describeReset(in *intervention, steps []reset.Step, old *oldRows) {
 	for _, s := range steps {
-		in.say("%s/%d begins anew at position %d, as incarnation %s: repeats %s, passes over %s never delivered",
-			s.Old.Topic, s.Old.Partition, s.From, s.New.Incarnation, groupedCount(s.Repeated, "position"), grouped(s.PassedOver))
+		in.say("%s/%d begins anew at position %d, as incarnation %s: repeats %s, passes over %s",
+			s.Old.Topic, s.Old.Partition, s.From, s.New.Incarnation, groupedCount(s.Repeated, "position"), passedOver(s))
 	}
 	in.say("Repeated records reach every sink again, with new record ids.")
 	old.describe(in)
 	in.say("No host should run pipeline %q meanwhile.", in.p.Name)
+}
+
+func passedOver(s reset.Step) string {
+	if len(offsetstore.Predecessors(s.Old)) > 0 {
+		return grouped(s.PassedOver) + " not delivered since the last reset or truncation"
+	}
+	return grouped(s.PassedOver) + " never delivered"
 }

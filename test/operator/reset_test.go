@@ -76,6 +76,8 @@ func TestResetToATime(t *testing.T) {
 	w.sh(resetAll+" --yes --start 2020-01-03T02:00:00+02:00", 0, "from 2020-01-03T00:00:00Z on", "orders/0 begins anew at position 1,", "orders/1 begins anew at position 1,")
 	w.catchUpCalmly()
 	w.want("a b b c c x")
+	w.sh(resetAll+" --yes --start 2020-01-01", 0, "repeats 3 positions")
+	w.sh(resetAll+" --yes --start 2020-01-02", 0, "repeats 2 positions, passes over 1 not delivered since the last reset")
 	w.expire(2)
 	w.sh("echo no | "+resetAll+" --start 213504d", 1, "orders/0 may not reach back", "orders/1 begins anew at position 0,")
 }

@@ -20,7 +20,7 @@ type Step struct {
 	// From is where New begins.
 	From int64
 	// Repeated counts the positions that the sink holds and will get again,
-	// PassedOver those that the source has and the sink will never get.
+	// PassedOver those that the source has and Old lacks. What its predecessors hold there may be other records.
 	Repeated, PassedOver int64
 
 	continues bool
@@ -32,7 +32,7 @@ func Plan(ctx context.Context, store sdk.OffsetStore, offers []Offer, start func
 	if err != nil {
 		return nil, err
 	}
-	sets, err := lookUp(ctx, store, old)
+	sets, err := lookUp(ctx, store, withPredecessors(old...))
 	if err != nil {
 		return nil, err
 	}
@@ -40,7 +40,7 @@ func Plan(ctx context.Context, store sdk.OffsetStore, offers []Offer, start func
 	for i, o := range offers {
 		from, set := start(o), sets[old[i]]
 		steps[i] = Step{Old: old[i], New: offsetstore.Successor(old[i]), From: from, continues: continues(o, from, set),
-			Repeated:   count(set.HeldWithin(coverage.Interval{From: from, Next: o.Latest})),
+			Repeated:   count(everHeld(sets, old[i]).HeldWithin(coverage.Interval{From: from, Next: o.Latest})),
 			PassedOver: count(set.Holes(coverage.Interval{From: o.Earliest, Next: from}))}
 	}
 	return steps, nil
@@ -96,6 +96,23 @@ func Earlier(steps []Step) (streams []sdk.Stream) {
 		streams = append(streams, offsetstore.Predecessors(s.New)...)
 	}
 	return streams
+}
+
+func withPredecessors(streams ...sdk.Stream) (all []sdk.Stream) {
+	for _, s := range streams {
+		all = append(append(all, s), offsetstore.Predecessors(s)...)
+	}
+	return all
+}
+
+func everHeld(sets map[sdk.Stream]*coverage.Set, s sdk.Stream) *coverage.Set {
+	ever := &coverage.Set{}
+	for _, name := range withPredecessors(s) {
+		for _, i := range sets[name].Held() {
+			ever.AddHeld(i)
+		}
+	}
+	return ever
 }
 
 func heldEnd(set *coverage.Set) int64 {
