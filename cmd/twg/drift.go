@@ -39,14 +39,18 @@ func newDrift(p *checkedPipeline, secrets *config.Secrets) *drift {
 }
 
 // watch logs each finding once, until ctx ends.
-func (d *drift) watch(ctx context.Context, log *slog.Logger) {
+func (d *drift) watch(ctx context.Context, log *slog.Logger, alarm func(string)) {
 	for said := (findings{}); d != nil && ctx.Err() == nil; {
 		for _, err := range d.contracts.Recheck(ctx) {
-			said.once(log.Error, err.Error())
+			if said.add(err.Error()) {
+				alarm(err.Error())
+			}
 		}
 		d.askRegistries(ctx, log)
 		for _, line := range driftLines(d.view()) {
-			said.once(log.Info, line)
+			if said.add(line) {
+				log.Info(line)
+			}
 		}
 		select {
 		case <-time.After(driftEvery):
@@ -57,11 +61,9 @@ func (d *drift) watch(ctx context.Context, log *slog.Logger) {
 
 type findings map[string]bool
 
-func (f findings) once(say func(string, ...any), line string) {
-	if !f[line] {
-		f[line] = true
-		say(line)
-	}
+func (f findings) add(line string) (isNew bool) {
+	isNew, f[line] = !f[line], true
+	return isNew
 }
 
 func (d *drift) askRegistries(ctx context.Context, log *slog.Logger) {

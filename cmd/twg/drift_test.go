@@ -13,7 +13,7 @@ import (
 	"github.com/twg-io/twg/test/services/schemaregistry"
 )
 
-func TestAReissuedSchemaIDIsLoggedOnce(t *testing.T) {
+func TestAReissuedSchemaIDRaisesOneAlarm(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var fake schemaregistry.Fake
 		fake.Register("s", schemaregistry.Schema{Text: `"long"`})
@@ -28,10 +28,10 @@ func TestAReissuedSchemaIDIsLoggedOnce(t *testing.T) {
 		})
 		ctx, cancel := context.WithTimeout(t.Context(), 3*driftEvery)
 		defer cancel()
-		var said strings.Builder
-		(&drift{contracts: loaded}).watch(ctx, slog.New(slog.NewTextHandler(&said, nil)))
-		if strings.Count(said.String(), `ERROR msg="registry has given id 1 to another schema`) != 1 {
-			t.Error(said.String())
+		var alarms []string
+		(&drift{contracts: loaded}).watch(ctx, slog.New(slog.DiscardHandler), func(text string) { alarms = append(alarms, text) })
+		if len(alarms) != 1 || !strings.HasPrefix(alarms[0], "registry has given id 1 to another schema") {
+			t.Error(alarms)
 		}
 	})
 }

@@ -161,7 +161,7 @@ func (r *run) runTogether(ctx context.Context, cancel context.CancelFunc) {
 	for i, pr := range r.pipelines {
 		defer pr.logWaits(ctx, r.log, r.secrets)()
 		others.Go(func() { pr.startup.watchSink(shown, pr.pipe.Status) })
-		others.Go(func() { pr.drift.watch(shown, r.log.With("pipeline", pr.Name)) })
+		others.Go(func() { pr.drift.watch(shown, r.log.With("pipeline", pr.Name), pr.pipe.Alarm) })
 		if r.lookout != nil {
 			others.Go(func() { r.lookout.watch(shown, i) })
 		}

@@ -43,6 +43,9 @@ func (e *env) alarm(text string) {
 	e.log.Error("ALARM: " + text)
 }
 
+// Alarm raises one for what the pipeline cannot see itself. Any goroutine may call it.
+func (p *Pipeline) Alarm(text string) { p.postAlarm(text) }
+
 // postAlarm is alarm for other goroutines.
 func (e *env) postAlarm(text string) {
 	e.box.post(func() { e.alarms++ })

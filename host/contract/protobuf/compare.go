@@ -7,8 +7,8 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
-// MeansSameAs compares names, numbers and types. It leaves out what a registry
-// may change when it prints a schema: comments, options and the order of fields.
+// MeansSameAs compares names, numbers, types and defaults. It leaves out what a registry
+// may change when it prints a schema: comments, other options and the order of fields.
 func (f *File) MeansSameAs(other *File) bool { return maps.Equal(f.outline(), other.outline()) }
 
 // outline is a set of statements about the messages that records can hold.
@@ -43,7 +43,7 @@ func (o outline) addMessage(m *Message) {
 		return
 	}
 	for _, f := range m.fields {
-		o.add(m.Name, f.desc.Number(), f.name, f.kind, f.repeated, o.addTypeOf(f))
+		o.add(m.Name, f.desc.Number(), f.name, f.kind, f.repeated, f.nullable, f.preset, o.addTypeOf(f))
 	}
 }
 

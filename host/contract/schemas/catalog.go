@@ -81,6 +81,9 @@ func (c *catalog) fetch(ctx context.Context, id registry.ID) error {
 		c.recheck(ctx, disputed)
 		return disputed.objection()
 	}
+	if disputes := c.disputes(); id.IsNumber() && len(disputes) > 0 {
+		return fmt.Errorf("schema %s is in doubt too: %w", id, disputes[0])
+	}
 	return c.learn(ctx, id)
 }
 

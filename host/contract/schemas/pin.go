@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/twg-io/twg/host/contract/registry"
 	"github.com/twg-io/twg/host/contract/spec"
@@ -51,7 +52,7 @@ func (l *loader) pin(ctx context.Context, c *spec.Contract, r *reading) error {
 		return problem(c, "subject", "Invalid schema", fmt.Sprintf("Version %d of %q: %v", found.Version, subject, err))
 	}
 	id := registry.ID{Number: found.ID}
-	r.catalog.put(id, entry{schema: &issued{schema: r.value.schema, id: id}})
+	r.catalog.put(id, entry{schema: &issued{schema: r.value.schema, id: id, confirmed: time.Now()}})
 	l.loaded.Pins = append(l.loaded.Pins, Pin{c.Name, subject, found.Version, found.ID})
 	l.loaded.registries[c.Name] = r.catalog.client
 	return nil

@@ -26,8 +26,8 @@ type issued struct {
 	dispute atomic.Pointer[error]
 
 	mu sync.Mutex
-	// first is the first answer to the id itself. A pin's schema is no such answer:
-	// its subject may be an alias into a context with other ids.
+	// first is what answers are compared with. For a pin it is the answer at the start, if there
+	// is one: the subject may be an alias into a context with other ids.
 	first     *schema
 	confirmed time.Time
 }
@@ -43,15 +43,19 @@ func (s *issued) objection() error {
 // another schema. Their records wait until the first one is back.
 func (l *Loaded) Recheck(ctx context.Context) (disputes []error) {
 	for _, c := range l.catalogs {
-		known := c.numbered()
-		c.recheckSome(ctx, known)
-		for _, s := range known {
-			if err := s.objection(); err != nil {
-				disputes = append(disputes, err)
-			}
-		}
+		c.recheckSome(ctx, c.numbered())
+		disputes = append(disputes, c.disputes()...)
 	}
 	return disputes
+}
+
+func (c *catalog) disputes() (all []error) {
+	for _, s := range c.numbered() {
+		if err := s.objection(); err != nil {
+			all = append(all, err)
+		}
+	}
+	return all
 }
 
 // numbered leaves out GUIDs, which are made from their schemas.
@@ -78,6 +82,7 @@ func (c *catalog) recheckSome(ctx context.Context, known []*issued) {
 func (c *catalog) recheck(ctx context.Context, s *issued) {
 	found, err := c.client.ByID(ctx, s.id)
 	if err != nil {
+		s.unanswered()
 		return
 	}
 	switch now, err := parseRegistered(ctx, found, c.choice); {
@@ -89,6 +94,12 @@ func (c *catalog) recheck(ctx context.Context, s *issued) {
 	}
 }
 
+func (s *issued) unanswered() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.first = cmp.Or(s.first, s.schema)
+}
+
 func (s *issued) compare(now *schema, from fmt.Stringer) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -98,7 +109,7 @@ func (s *issued) compare(now *schema, from fmt.Stringer) {
 		return
 	}
 	s.dispute.Store(new(fmt.Errorf("%s has given id %s to another schema, so rows made since %s may be wrong. "+
-		"Restore the registry's ids; a restart would read all records with that id by the new schema", from, s.id, s.confirmed.UTC().Format(time.RFC3339))))
+		"Restore the registry's ids; any twg that starts before that reads all records with that id by the new schema", from, s.id, s.confirmed.UTC().Format(time.RFC3339))))
 }
 
 // meansSameAs reports whether both read a record as the same values. The zero schema reads none.

@@ -27,7 +27,7 @@ func TestRecordsWaitWhileTheirIDHasAnotherSchema(t *testing.T) {
 		w.register("t-value", "", record("R", `{"name":"n","type":"long"}`))
 		w.expect(w.recheck(), dispute)
 		w.expect(w.tombstones(one), "waits: "+dispute)
-		w.expect(w.values(w.register("t-value", "", record("R", idField))+"\x04"), "2 null")
+		w.expect(w.values(w.register("t-value", "", record("R", idField))+"\x04"), "waits: schema 2 is in doubt too*")
 		w.fake.Wipe()
 		for range 2 {
 			w.expect(w.values(one), "waits: "+dispute)
@@ -40,10 +40,19 @@ func TestRecordsWaitWhileTheirIDHasAnotherSchema(t *testing.T) {
 	})
 }
 
+func TestAPinThatWasNeverConfirmedIsCompared(t *testing.T) {
+	withPin(t, func(w *world) {
+		w.fake.Wipe()
+		w.expect(w.recheck())
+		w.register("t-value", "", record("Other", idField))
+		w.expect(w.recheck(), `registry "main" has given id 1 to another schema, so rows made since 2000-*`)
+	})
+}
+
 func TestWhatMakesAnotherSchema(t *testing.T) {
 	texts := map[string]string{
 		"AVRO":     record("R", idField, `{"name":"e","type":{"type":"enum","name":"E","symbols":["A","B"]}}`),
-		"PROTOBUF": `syntax = "proto3"; message R { int64 a = 1; int64 b = 2; map<string, R> m = 3; message N { E e = 1; } } message S {} message T {} enum E { X = 0; }`,
+		"PROTOBUF": `edition = "2023"; message R { int64 a = 1; int64 b = 2; string c = 4 [default = "EUR"]; map<string, R> m = 3; message N { E e = 1; } } message S {} message T {} enum E { X = 0; }`,
 		"JSON":     `{"type":"object"}`,
 	}
 	for _, c := range []struct {
@@ -61,7 +70,9 @@ func TestWhatMakesAnotherSchema(t *testing.T) {
 		{"PROTOBUF", "int64", "sint64", 1},
 		{"PROTOBUF", "R>", "S>", 1},
 		{"PROTOBUF", "S {} message T", "T {} message S", 1},
+		{"PROTOBUF", "a = 1", "a = 1 [features.field_presence = IMPLICIT]", 1},
 		{"PROTOBUF", "X", "Y", 1},
+		{"PROTOBUF", `"EUR"`, `"USD"`, 1},
 		{"JSON", "object", "array", 0},
 	} {
 		withPin(t, func(w *world) {
