@@ -13,13 +13,16 @@ var errTombstone = errors.New(`the record is a tombstone, and the contract has t
 
 // dispatchTombstone first asks the contracts that would refuse it or make it a row, since a refused record must change no table.
 func (cv *Converter) dispatchTombstone(route []int) (int, *verdict) {
+	if i, v := cv.withoutKeySchema(route); v != nil {
+		return i, v
+	}
 	for n, i := range route {
 		if !slices.ContainsFunc(route[n:], cv.interceptsTombstones) {
 			break
 		}
 		b := cv.builders[i]
 		switch answer, v := b.claimTombstone(); {
-		case v != nil:
+		case v != nil && !cv.mayBeElsewhere(v, b, route):
 			return i, v
 		case answer != declines && b.spec.Tombstones == spec.RowTombstones:
 			return i, cv.writeTombstone(b, answer, route[:n])

@@ -49,3 +49,24 @@ func TestAMissingSchemaDoesNotGetDebeziumsTombstoneDropped(t *testing.T) {
 		w.expect(w.oncePatienceEnds(frame.Record{Key: []byte(header(9) + "\x02")}), "decode: the key cannot be read*")
 	})
 }
+
+func TestAMissingSchemaDoesNotLeaveATombstoneToTheNextTable(t *testing.T) {
+	for _, when := range []string{"key.id == 1", "value.id == 1"} {
+		withPin(t, func(w *world) {
+			first := avroByID
+			first.When = when
+			anyKey := spec.Column{Column: sdk.Column{Name: "k", Type: sdk.Type{Kind: sdk.TypeBytes}}, From: "key"}
+			w.must(w.load(first, spec.Contract{PrimaryKey: []string{"k"}, Columns: []spec.Column{anyKey}}))
+			w.expect(w.oncePatienceEnds(frame.Record{Key: []byte(header(9) + "\x02")}), "decode: the key cannot be read*")
+		})
+	}
+}
+
+func TestALaterContractsRegistryIsAskedToo(t *testing.T) {
+	withPin(t, func(w *world) {
+		first, second := avroByID, avroByID
+		first.When, second.Schema.Registry = "schema == 'R'", &spec.Registry{Name: "other", URL: registered.Registry.URL}
+		w.must(w.load(first, second))
+		w.expect(w.oncePatienceEnds(frame.Record{Value: []byte(header(9) + "\x02")}), `waits: registry "other"*`)
+	})
+}
