@@ -60,8 +60,12 @@ func (d *delivery) loadInOrder(ctx context.Context, ws []sdk.RecoveryWindow, kno
 	for i := range ws {
 		k, at := &known[i], own.of(ws[i].Stream).FirstHole()
 		unrecorded = append(unrecorded, sdk.CoverageRecord{Stream: k.Stream, Held: within(k.Missing(Options{}), 0, at)})
+		early, err := d.r.wouldOvertake(ctx, k.Stream, own.of(k.Stream))
+		if err != nil {
+			return err
+		}
 		// A hole in raw may yet be filled, so nothing after it is sent.
-		if todo := without(k.Raw.HeldWithin(coverage.Interval{From: at, Next: min(ws[i].Next, k.Raw.FirstHole())}), heldSet(k.SetAside)); len(todo) > 0 {
+		if todo := without(k.Raw.HeldWithin(coverage.Interval{From: at, Next: min(ws[i].Next, k.Raw.FirstHole())}), heldSet(k.SetAside)); len(todo) > 0 && !early {
 			d.add(&ws[i], todo).at = at
 		}
 	}

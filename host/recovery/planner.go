@@ -25,9 +25,9 @@ func (r *Worker) plan(ctx context.Context, streams []sdk.Stream, o Options) erro
 	if err != nil {
 		return err
 	}
-	var earlier unsent
 	if r.cfg.InOrder != nil {
-		o.Windows, earlier = 1, unsentInOrder(known, o)
+		o.Windows = 1
+		r.noteHeldUp(known)
 	}
 	if o.Windows == 0 {
 		o.Windows = max(maxWindows/max(len(known), 1), minWindows)
@@ -44,7 +44,7 @@ func (r *Worker) plan(ctx context.Context, streams []sdk.Stream, o Options) erro
 			k.ToRetry = r.pendingRetries(k, o)
 		}
 		r.reportLost(k.Stream, k.Unrecoverable(Options{}))
-		if earlier == nil || !earlier.hasAnyOf(r.cfg.Predecessors(k.Stream)) {
+		if !r.heldUp[k.Stream] {
 			want = append(want, Plan(k, r.scaleToSpread(k.Stream, o))...)
 		}
 	}

@@ -35,6 +35,7 @@ type Worker struct {
 	smaller  map[uint64]int
 	steady   bool                 // the latest claim finished its windows
 	queue    []sdk.RecoveryWindow // the lane's windows in the order of their turns, as last listed
+	heldUp   map[sdk.Stream]bool  // by their predecessors, at the last planning
 	searcher *searcher
 	// delivering is full while batches may be in flight, or their answers unrecorded.
 	delivering chan struct{}

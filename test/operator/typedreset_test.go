@@ -43,6 +43,16 @@ func TestADeleteAfterAResetWaitsForASecondarysBacklog(t *testing.T) {
 	w.must(w.source.client.ProduceSync(t.Context(), &kgo.Record{Key: []byte("2999")}).FirstErr())
 	w.sh(catchUp, 0)
 	w.write("p.hcl", 0, "")
+	w.sh(catchUp, 0, "all from before its reset")
+	w.wantAnswer("select array[count(*), max(id)] from orders", "{2999,2998}")
+
+	w.sql(`create function fail() returns trigger language plpgsql as 'begin raise disk_full; end';
+		create trigger fail before insert on orders execute function fail()`)
+	w.source.add(order(0, 2))
+	h := w.start("run", "p.hcl")
+	h.Eventually("a window that stays", func() bool { return strings.Contains(h.Said(), "disk_full") })
+	h.Stop()
+	w.sql("drop trigger fail on orders; truncate orders; delete from coverage where stream in (select id from streams where target like '%.orders')")
 	w.sh(catchUp, 0)
 	w.wantAnswer("select array[count(*), max(id)] from orders", "{2999,2998}")
 
