@@ -33,7 +33,8 @@ func (cv *Converter) dispatch(route []int) (int, *verdict) {
 		if owner, v := cv.spare(route[:n], b); v != nil {
 			return owner, v
 		}
-		if answer, v := b.claim(); v != nil && !cv.mayBeElsewhere(v, b, route[n+1:]) {
+		answer, v := b.claim()
+		if v = cv.unlessElsewhere(v, b, route[n+1:]); v != nil {
 			return i, v
 		} else if answer == claims {
 			return i, b.take()

@@ -10,12 +10,32 @@ import (
 
 func (v *verdict) wantsSchema() bool { return v != nil && errors.Is(v.err, value.ErrNoSchema) }
 
-// mayBeElsewhere reports whether v misses a schema that the registry of another contract could have.
-func (cv *Converter) mayBeElsewhere(v *verdict, b *builder, others []int) bool {
-	return v.wantsSchema() && slices.ContainsFunc(others, func(i int) bool {
-		other := cv.builders[i].spec.Schema.Registry
-		return other != nil && other.Name != b.spec.Schema.Registry.Name
-	})
+// unlessElsewhere is nil if v misses a schema that the registry of another contract has, and waits while that is not known.
+func (cv *Converter) unlessElsewhere(v *verdict, b *builder, others []int) *verdict {
+	if !v.wantsSchema() {
+		return v
+	}
+	for _, i := range others {
+		other := cv.builders[i]
+		if r := other.spec.Schema.Registry; r == nil || r.Name == b.spec.Schema.Registry.Name {
+			continue
+		}
+		if err := other.reader.readInsteadOf(b.reader); errors.Is(err, value.ErrPending) {
+			return undecoded(err)
+		} else if err == nil || errors.Is(err, value.ErrOtherKind) {
+			return nil
+		}
+	}
+	return v
+}
+
+// readInsteadOf decodes the value or the key, whichever other has no schema for.
+func (r *reader) readInsteadOf(other *reader) error {
+	if r.read(); errors.Is(other.err, value.ErrNoSchema) {
+		return r.err
+	}
+	_, err := r.key()
+	return err
 }
 
 // withoutKeySchema refuses a tombstone before any table has it, if one of them would miss it for want of its key's schema.
@@ -25,7 +45,8 @@ func (cv *Converter) withoutKeySchema(route []int) (int, *verdict) {
 		if !b.upsert || len(route) == 1 {
 			continue
 		}
-		if answer, v := b.tryKey(); v.wantsSchema() && !cv.mayBeElsewhere(v, b, route) {
+		answer, v := b.tryKey()
+		if v = cv.unlessElsewhere(v, b, route); v.wantsSchema() || v.pending() {
 			return i, v
 		} else if answer == claims {
 			break

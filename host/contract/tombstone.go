@@ -21,8 +21,9 @@ func (cv *Converter) dispatchTombstone(route []int) (int, *verdict) {
 			break
 		}
 		b := cv.builders[i]
-		switch answer, v := b.claimTombstone(); {
-		case v != nil && !cv.mayBeElsewhere(v, b, route):
+		answer, v := b.claimTombstone()
+		switch v = cv.unlessElsewhere(v, b, route); {
+		case v != nil:
 			return i, v
 		case answer != declines && b.spec.Tombstones == spec.RowTombstones:
 			return i, cv.writeTombstone(b, answer, route[:n])

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
@@ -22,15 +23,25 @@ import (
 // registered is only used with the fake as transport.
 var registered = spec.Schema{Registry: &spec.Registry{Name: "main", URL: "http://registry.invalid"}}
 
+var otherRegistry = &spec.Registry{Name: "other", URL: "http://other.invalid"}
+
 const idField = `{"name":"id","type":"long"}`
 
 // world is a registry, and contracts for the topic t.
 type world struct {
 	*testing.T
 	fake      schemaregistry.Fake
+	other     schemaregistry.Fake // at otherRegistry
 	offline   bool
 	loaded    *Loaded
 	converter *contract.Converter
+}
+
+func (w *world) RoundTrip(r *http.Request) (*http.Response, error) {
+	if strings.HasPrefix(r.URL.String(), otherRegistry.URL) {
+		return w.other.RoundTrip(r)
+	}
+	return w.fake.RoundTrip(r)
 }
 
 func record(name string, fields ...string) string {
@@ -55,7 +66,7 @@ func (w *world) load(contracts ...spec.Contract) (err error) {
 		names = append(names, contracts[i].Name)
 	}
 	routes := spec.Routes{Topics: map[string][]string{"t": names}}
-	w.loaded, err = Load(w.Context(), contracts, routes, Options{Offline: w.offline, Transport: &w.fake})
+	w.loaded, err = Load(w.Context(), contracts, routes, Options{Offline: w.offline, Transport: w})
 	w.converter = nil
 	return err
 }
