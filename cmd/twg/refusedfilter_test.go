@@ -10,6 +10,7 @@ func TestSinceTakesDaysDatesAndAges(t *testing.T) {
 	for text, want := range map[string]string{
 		"Monday": "03-30 00h", "wed": "04-01 00h", "thursday": "03-26 00h", "today": "04-01 00h",
 		"yesterday": "03-31 00h", "2h": "04-01 08h", "7d": "03-25 10h", "2026-01-31": "01-31 00h",
+		"2026-01-31 08:00:00": "01-31 08h", "2026-01-31T08:00:00": "01-31 08h", "2026-01-31T08:00:00Z": "01-31 08h",
 	} {
 		if got, err := parseSince(text, wednesday); err != nil || got.Format("01-02 15h") != want {
 			t.Errorf("%s: %v, %v; want %s", text, got, err, want)

@@ -12,7 +12,7 @@ func parseWhen(text string, now time.Time) (time.Time, bool) {
 	if age, err := parseAge(text); err == nil {
 		return now.Add(-age), true
 	}
-	for _, layout := range []string{time.RFC3339, time.DateTime, time.DateOnly} {
+	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04:05", time.DateTime, time.DateOnly} {
 		if t, err := time.Parse(layout, text); err == nil {
 			return t, true
 		}
