@@ -23,3 +23,24 @@ func TestWhatALaterIncarnationWaitsFor(t *testing.T) {
 		}
 	}
 }
+
+func TestALaterIncarnationGetsNoWindowBeforeItsTurn(t *testing.T) {
+	store := newTable(2, 10)
+	earlier, later := store.streams[0], store.streams[1]
+	w, _ := newWorker(t, store, durable)
+	w.cfg.InOrder = struct{ sdk.Inventory }{}
+	w.cfg.Predecessors = func(s sdk.Stream) []sdk.Stream { return map[sdk.Stream][]sdk.Stream{later: {earlier}}[s] }
+	planned := func() []sdk.RecoveryWindow {
+		if err := w.plan(t.Context(), nil, Options{WindowRows: 100}); err != nil {
+			t.Fatal(err)
+		}
+		return store.windows()
+	}
+	if got := planned(); len(got) != 1 || got[0].Stream != earlier {
+		t.Fatalf("with a backlog: %v", got)
+	}
+	store.hold(copyLane, earlier, coverage.Interval{Next: 10})
+	if got := planned(); len(got) != 2 {
+		t.Errorf("without one: %v", got)
+	}
+}
