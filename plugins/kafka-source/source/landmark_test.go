@@ -54,12 +54,22 @@ func TestAMarkerIsALandmark(t *testing.T) {
 
 func TestALastBatchWithoutALandmarkLeavesTheCursor(t *testing.T) {
 	t.Parallel()
-	b := threeEpochs(t)
-	looks := answerFetches(b, 29, -1, answering(leftOf(10, 0, kmsg.Record{TimestampDelta64: 5})))
-	h, _ := resume(t, b, 30, past{epochs: allThree})
-	h.until("lag", func() bool { return len(h.ends) == 1 })
-	if h.wantCursors("[]"); looks.Load() != 1 {
-		t.Errorf("looked %d times", looks.Load())
+	for name, c := range map[string]struct {
+		batch  []byte
+		epochs history
+	}{
+		"with shifted times": {leftOf(10, 0, kmsg.Record{TimestampDelta64: 5}), allThree},
+		"of another epoch":   {leftOf(10, 0, kmsg.Record{}), history{{0, 0}, {3, 20}}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			b := threeEpochs(t)
+			looks := answerFetches(b, 29, -1, answering(c.batch))
+			h, _ := resume(t, b, 30, past{epochs: c.epochs})
+			h.until("lag", func() bool { return len(h.ends) == 1 })
+			if h.wantCursors("[]"); looks.Load() != 1 {
+				t.Errorf("looked %d times", looks.Load())
+			}
+		})
 	}
 }
 
