@@ -34,7 +34,7 @@ func (c Committable) Mark() sdk.Mark { return sdk.Mark{Stream: c.stream, Run: c.
 // Gate follows the runs of one pipeline.
 type Gate struct {
 	runs    map[uint64]*run
-	order   []*run // by Start, so that Ready is deterministic
+	order   []*run // by Start, so that Ready is deterministic; up to half are forgotten
 	batches map[uint64]*batch
 	newest  uint64 // id that was tracked
 	free    []*batch

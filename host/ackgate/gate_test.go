@@ -172,6 +172,16 @@ func TestReadyOnceAndAgainAfterFailure(t *testing.T) {
 	}
 }
 
+func TestARunThatEndsBesideOthersIsNotReady(t *testing.T) {
+	g := started(t, sdk.GranularityBatch, 1, 2, 3)
+	track(t, g, 1, span(1, 0, 10), span(2, 0, 10))
+	complete(t, g, 1, durable(1, 0, 10), durable(2, 0, 10))
+	g.Forget(1)
+	if c := g.Ready(nil); len(c) != 1 || c[0].Run() != 2 {
+		t.Fatalf("ready %v, want run 2 alone", c)
+	}
+}
+
 // A broker that is ahead of raw is rewound: the start position is given out.
 func TestStartBelowTheCommittedPosition(t *testing.T) {
 	g := New()

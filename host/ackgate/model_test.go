@@ -153,6 +153,9 @@ func (x *machine) forget(t *rapid.T) {
 
 func (x *machine) commit(t *rapid.T) {
 	for _, c := range x.g.Ready(nil) {
+		if x.m.live[c.Run()] == nil {
+			t.Fatalf("run %d is committable after its end", c.Run())
+		}
 		if c.Next() < x.last[c.Run()] {
 			t.Fatalf("run %d: committable went back from %d to %d", c.Run(), x.last[c.Run()], c.Next())
 		}
@@ -166,6 +169,9 @@ func (x *machine) commit(t *rapid.T) {
 }
 
 func (x *machine) check(t *rapid.T) {
+	if live := len(x.m.live); len(x.runs()) != live || len(x.g.order) > 2*live {
+		t.Fatalf("%d runs are listed and %d kept, for %d live ones", len(x.runs()), len(x.g.order), live)
+	}
 	for id, r := range x.m.live {
 		s, ok := x.g.Run(id)
 		if !ok {

@@ -10,7 +10,7 @@ import (
 // be committed now. A position is given out once; Failed gives it out again.
 func (g *Gate) Ready(dst []Committable) []Committable {
 	for _, r := range g.order {
-		if r.handed != r.frontier {
+		if r.handed != r.frontier && !r.forgotten {
 			r.handed = r.frontier
 			dst = append(dst, Committable{r.stream, r.id, r.frontier})
 		}
@@ -40,8 +40,9 @@ func (g *Gate) Forget(id uint64) {
 		return
 	}
 	delete(g.runs, id)
-	g.order = slices.DeleteFunc(g.order, func(o *run) bool { return o == r })
-	r.forgotten = true
+	if r.forgotten = true; len(g.order) > 2*len(g.runs) {
+		g.order = slices.DeleteFunc(g.order, func(o *run) bool { return o.forgotten })
+	}
 	for i := r.head; i < len(r.queue); i++ {
 		e := &r.queue[i]
 		b := e.batch
@@ -79,7 +80,9 @@ func (g *Gate) Run(id uint64) (State, bool) {
 // Runs appends the states of all live runs, in the order of their Start.
 func (g *Gate) Runs(dst []State) []State {
 	for _, r := range g.order {
-		dst = append(dst, r.state())
+		if !r.forgotten {
+			dst = append(dst, r.state())
+		}
 	}
 	return dst
 }
