@@ -164,6 +164,9 @@ func (s *scanner) find(f *file) (path string, now seen, ok bool) {
 	if s.set.byName() {
 		return s.findByContent(f)
 	}
+	if info, err := os.Stat(f.path); err == nil && seenAs(info).inode == f.seen.inode {
+		return "", seen{}, false // it was cut, not renamed
+	}
 	for _, dir := range s.rotationDirs(f.path, s.listed) {
 		if path, now, ok = s.findIn(dir, f); ok {
 			break
