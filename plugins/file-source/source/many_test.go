@@ -153,6 +153,15 @@ func TestEndedStreamGivenUpBeforeItWasDurableIsAnnouncedAgain(t *testing.T) {
 	}
 }
 
+func TestAFileThatWasGivenUpIsOnNoShortlist(t *testing.T) {
+	files, f := newTable(nil), &file{state: started, ended: true}
+	files.shortlist(f)
+	listed := len(files.durable) + len(files.done)
+	if files.release(f); listed != 2 || len(files.durable)+len(files.done) > 0 {
+		t.Errorf("on %d lists, and then on %v and %v", listed, files.durable, files.done)
+	}
+}
+
 func TestBusyFilesMakeTheSinkSealRarely(t *testing.T) {
 	scene(t, "although they are more than fit", func(t *testing.T, h *host, dir string) {
 		want := numbered(t, dir, 15)

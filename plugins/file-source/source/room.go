@@ -15,11 +15,32 @@ const flushAfter = 10 * time.Second
 // durable yet only if there are no others, because the host then flushes its sink.
 // The table is locked.
 func (t *table) leave(needRoom bool) []uint64 {
-	runs := t.pick(func(f *file) bool { return f.durable >= f.next && (f.ended || needRoom) })
-	if len(runs) > 0 || !needRoom || !t.mayFlush() {
+	if !needRoom {
+		return t.done.pick(func(f *file) bool { return f.isDurable() && f.ended })
+	}
+	if runs := t.durable.pick((*file).isDurable); len(runs) > 0 || !t.mayFlush() {
 		return runs
 	}
-	return t.pick(func(*file) bool { return true })
+	return t.held.pick(func(*file) bool { return true })
+}
+
+func (f *file) isDurable() bool { return f.state == started && f.durable >= f.next }
+
+// shortlist spares leave, which is called at every change, a search through all that are held.
+// Only a turn or a commit makes a file one to pick. The table is locked.
+func (t *table) shortlist(f *file) {
+	t.durable.put(f, f.isDurable())
+	t.done.put(f, f.isDurable() && f.ended)
+}
+
+type fileSet map[*file]struct{}
+
+func (s fileSet) put(f *file, member bool) {
+	if member {
+		s[f] = struct{}{}
+	} else {
+		delete(s, f)
+	}
 }
 
 // mayFlush lets files that were never read go ahead once all others are read. One may
@@ -37,8 +58,8 @@ func (t *table) announced() {
 }
 
 // pick marks idle files as leaving, and returns their runs.
-func (t *table) pick(such func(*file) bool) (runs []uint64) {
-	for f := range t.held {
+func (s fileSet) pick(such func(*file) bool) (runs []uint64) {
+	for f := range s {
 		idle := f.state == started && f.caught && f.turn == nil && !f.queued && !f.leaving && !f.gapped && !f.postponed
 		if idle && such(f) {
 			f.leaving = true

@@ -128,6 +128,7 @@ func (t *table) release(f *file) {
 	delete(t.held, f)
 	t.started(f)
 	f.state, f.leaving = resting, false
+	t.shortlist(f)
 	switch {
 	case f.gone, f.ended && f.durable >= f.next:
 		t.forget(f)
@@ -156,6 +157,7 @@ func (t *table) commit(m sdk.Mark) (err error) {
 			err = sdk.Errorf(sdk.KindFenced, "commit "+m.Stream.String(), "the stream is not assigned")
 		case f.state == started && f.run == m.Run:
 			f.durable = max(f.durable, m.Next)
+			t.shortlist(f)
 		case f.state == started:
 			err = sdk.Errorf(sdk.KindFenced, "commit "+m.Stream.String(), "run %d is over", m.Run)
 		}

@@ -117,9 +117,11 @@ type table struct {
 	changed chan struct{} // closed and replaced when anything changes
 
 	streams map[sdk.Stream]*file
-	waiting []*file            // in the order in which they are announced
-	ready   []*file            // started, with something to read
-	held    map[*file]struct{} // announced or started
+	waiting []*file // in the order in which they are announced
+	ready   []*file // started, with something to read
+	held    fileSet // announced or started
+	// durable and done are those of held that leave looks at: see shortlist.
+	durable, done fileSet
 	// unstarted counts the fresh ones, behind those that are started but not
 	// caught.
 	unstarted, behind int
@@ -148,7 +150,7 @@ type table struct {
 func newTable(wanted func(sdk.Stream) bool) *table {
 	return &table{
 		wanted:  wanted,
-		changed: make(chan struct{}), streams: map[sdk.Stream]*file{}, held: map[*file]struct{}{},
+		changed: make(chan struct{}), streams: map[sdk.Stream]*file{}, held: fileSet{}, durable: fileSet{}, done: fileSet{},
 		looking: true, elders: map[string][]*file{}, urgent: map[string]bool{}, named: map[string]int64{},
 	}
 }

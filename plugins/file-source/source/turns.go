@@ -82,6 +82,7 @@ func (t *table) endTurn(tn *turn, more, failed bool) {
 		if f.dirty = false; again && (!f.strayed || f.gone) { // else the scanner offers it, once it knows where it is
 			t.offer(f)
 		}
+		t.shortlist(f)
 		close(tn.done)
 	})
 }
