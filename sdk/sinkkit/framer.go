@@ -27,6 +27,16 @@ func NewFramer(stream sdk.Stream, limits sdk.Limits, give func(*sdk.Batch) error
 	return f
 }
 
+// Switch is Flush, and goes on with another stream in the same memory. Call Begin next.
+func (f *Framer) Switch(stream sdk.Stream) error {
+	if err := f.Flush(); err != nil {
+		return err
+	}
+	f.build.Reset()
+	f.stream, f.index = stream, f.build.Stream(stream)
+	return nil
+}
+
 // Begin starts an interval. One that joins the previous one shares a batch with it.
 func (f *Framer) Begin(from int64) error {
 	if from == f.next {
@@ -98,7 +108,7 @@ func (f *Framer) send(span sdk.Span) (err error) {
 }
 
 func (f *Framer) note(s sdk.Span) {
-	if n := len(f.given); n > 0 && f.given[n-1].Next == s.From {
+	if n := len(f.given); n > 0 && f.given[n-1].Next == s.From && f.given[n-1].Stream == s.Stream {
 		f.given[n-1].Next = s.Next
 		return
 	}

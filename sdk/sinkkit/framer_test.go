@@ -34,3 +34,22 @@ func TestFramerCutsAtLimitsAndHoles(t *testing.T) {
 		t.Errorf("given %v", f.Given())
 	}
 }
+
+func TestFramerGoesOnWithAnotherStream(t *testing.T) {
+	var got []sdk.Span
+	f := NewFramer(streamX, sdk.DefaultLimits, func(b *sdk.Batch) error {
+		got = append(got, b.Spans...)
+		_, err := Split(sdk.Session{}, b)
+		return err
+	})
+	other := sdk.Stream{Topic: "other"}
+	want := []sdk.Span{{Stream: streamX, Next: 1}, {Stream: other, From: 1, Next: 2}, {Stream: streamX, From: 1, Next: 2}}
+	for _, s := range want {
+		must(t, f.Switch(s.Stream))
+		must(t, f.Begin(s.From))
+		must(t, f.Add(&frame.Record{Position: s.From}, make([]byte, 16)))
+	}
+	if must(t, f.Flush()); !slices.Equal(got, want) || !slices.Equal(f.Given(), want) {
+		t.Errorf("batches of %v, given %v", got, f.Given())
+	}
+}

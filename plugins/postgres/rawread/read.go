@@ -20,8 +20,9 @@ const maxSpans = 1024
 // needs a transaction with ByKey, and the table's name quoted. A batch is valid until
 // give returns. After an error the connection may be closed.
 func Read(ctx context.Context, conn *pgx.Conn, table string, spans []sdk.Span, give func(*sdk.Batch) error) error {
+	framer := sinkkit.NewFramer(sdk.Stream{}, sdk.DefaultLimits, give)
 	for some := range slices.Chunk(spans, maxSpans) {
-		r := &reader{spans: some, give: give}
+		r := &reader{spans: some, framer: framer}
 		if err := r.read(ctx, conn, table); err != nil {
 			return err
 		}
@@ -32,7 +33,6 @@ func Read(ctx context.Context, conn *pgx.Conn, table string, spans []sdk.Span, g
 // reader frames the rows of one statement.
 type reader struct {
 	spans []sdk.Span
-	give  func(*sdk.Batch) error
 	done  int // spans[done] is being read
 
 	framer *sinkkit.Framer
@@ -53,10 +53,10 @@ func (r *reader) read(ctx context.Context, conn *pgx.Conn, table string) error {
 
 func (r *reader) begin() error {
 	s := r.spans[r.done]
-	if r.done == 0 || s.Stream != r.spans[r.done-1].Stream {
-		r.framer, r.prefix = sinkkit.NewFramer(s.Stream, sdk.DefaultLimits, r.give), Prefix(s.Stream)
+	if err := r.framer.Switch(s.Stream); err != nil {
+		return err
 	}
-	r.at = s.From
+	r.prefix, r.at = Prefix(s.Stream), s.From
 	return r.framer.Begin(s.From)
 }
 

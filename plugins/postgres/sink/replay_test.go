@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -14,6 +15,7 @@ import (
 	"github.com/twg-io/twg/plugins/postgres/rawread"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/frame"
+	"github.com/twg-io/twg/sdk/sinkkit"
 )
 
 // fill writes one record for each position of [0, n), each with a value of
@@ -61,6 +63,28 @@ func TestReplayOfOneOfTwoStreamsWithOnePrefix(t *testing.T) {
 				t.Fatalf("%s: record %d has position %d", stream, i, rec.Position)
 			}
 		}
+	}
+}
+
+func TestWindowsAreReplayedInTheOrderAskedFor(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, shared)
+	s := r.sink()
+	es, ses := r.acquire(s, "one", streamA, streamB), r.open(s)
+	ses.fill(streamA, es[0], 3000, 10)
+	ses.fill(streamB, es[1], 3000, 20)
+	var want, got []sdk.Window
+	for from := int64(0); from < 3000; from += 5 { // more than one statement takes
+		want = append(want, sdk.Window{Stream: streamA, From: from, Next: from + 5}, sdk.Window{Stream: streamB, From: from, Next: from + 5})
+	}
+	_, err := s.ReplayWindows(t.Context(), want, func(b *sdk.Batch) error {
+		last := b.Frame.NumRecords() - 1
+		got = append(got, sdk.Window{Stream: b.Spans[0].Stream, From: b.Frame.Position(0), Next: b.Frame.Position(last) + 1})
+		_, err := sinkkit.Split(sdk.Session{}, b)
+		return err
+	})
+	if r.fatal(err); !slices.Equal(got, want) {
+		t.Errorf("%d batches for %d windows, or not in their order", len(got), len(want))
 	}
 }
 
