@@ -37,7 +37,7 @@ func (h *harness) growthPair(ctx context.Context, c benchCase, swap bool) (sampl
 			return nil, fmt.Errorf("%s: %w", w.name, err)
 		}
 		s["time, "+w.name] = float64(records) / o.rowsPerSecond
-		s["CPU, "+w.name] = max(o.cpu[roleHost]+o.cpu[roleSource]+o.cpu[roleSink], 1.0/ticksPerSecond)
+		s["CPU, "+w.name] = max(o.cpu[roleHost]+o.cpu[roleSource]+o.cpu[roleSink], leastCPU)
 		s["server CPU, "+w.name] = o.cpu[roleDatabase]
 		s["memory, "+w.name] = mb(float64(o.peak[roleHost] + o.peak[roleSource] + o.peak[roleSink]))
 	}

@@ -103,7 +103,7 @@ func (h *harness) runOverFiles(ctx context.Context, c benchCase, gate string, fi
 	for _, role := range []string{roleHost, roleSource, roleSink, roleDatabase} {
 		cpu += watch.cpuSeconds(role, began, ended)
 	}
-	return ended.Sub(began).Seconds(), max(cpu, 1.0/ticksPerSecond), h.verifyLogs(ctx, t, files*linesPerFile)
+	return ended.Sub(began).Seconds(), max(cpu, leastCPU), h.verifyLogs(ctx, t, files*linesPerFile)
 }
 
 func logsDir(t task) string { return filepath.Join(t.dir, "logs") }

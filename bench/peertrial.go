@@ -55,7 +55,7 @@ func (t *trial) start(ctx context.Context) (err error) {
 
 // crash kills the program and its plugins, and starts it again.
 func (t *trial) crash(ctx context.Context) error {
-	plugins := children(t.pid)
+	plugins := census{}.next().children(t.pid)
 	t.who.runner.Kill()
 	for pid := range plugins {
 		_ = syscall.Kill(pid, syscall.SIGKILL)

@@ -9,66 +9,43 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"golang.org/x/sys/unix"
 )
 
-// ticksPerSecond is the kernel's USER_HZ, which is 100 on every Linux that Go
-// runs on.
-const ticksPerSecond = 100
+// All of this runs on the cores being measured, so it reads as few files as it can.
 
-// procStat is what /proc/<pid>/stat says that is of use here.
-type procStat struct {
-	parent int
-	cpu    time.Duration
+// leastCPU keeps a ratio of very short runs finite, in seconds.
+const leastCPU = 0.01
+
+// cpuOf is the CPU time of a process so far. Linux derives the id of that clock from the pid.
+func cpuOf(pid int) (time.Duration, error) {
+	const scheduled = 2 // CPUCLOCK_SCHED
+	var t unix.Timespec
+	err := unix.ClockGettime(int32(^pid<<3|scheduled), &t)
+	return time.Duration(t.Nano()), err
 }
 
-// parseStat reads a stat line. The second field is a name in brackets that
+// parseParent reads a stat line. The second field is a name in brackets that
 // may hold anything, so the fields are counted from the last bracket.
-func parseStat(line []byte) (procStat, error) {
-	_, rest, ok := cutLast(line, ')')
-	f := strings.Fields(string(rest))
-	if !ok || len(f) < 13 {
-		return procStat{}, fmt.Errorf("read stat line: too short: %q", line)
+func parseParent(line []byte) (pid int, _ error) {
+	var state string
+	if _, err := fmt.Sscan(string(line[bytes.LastIndexByte(line, ')')+1:]), &state, &pid); err != nil {
+		return 0, fmt.Errorf("read stat line %q: %w", line, err)
 	}
-	var n [3]int64
-	for i, k := range []int{1, 11, 12} { // ppid, utime, stime
-		v, err := strconv.ParseInt(f[k], 10, 64)
-		if err != nil {
-			return procStat{}, fmt.Errorf("read stat line: field %d: %w", k+3, err)
-		}
-		n[i] = v
-	}
-	return procStat{parent: int(n[0]), cpu: time.Duration(n[1]+n[2]) * time.Second / ticksPerSecond}, nil
-}
-
-func cutLast(b []byte, sep byte) (before, after []byte, ok bool) {
-	i := bytes.LastIndexByte(b, sep)
-	if i < 0 {
-		return b, nil, false
-	}
-	return b[:i], b[i+1:], true
+	return pid, nil
 }
 
 // parseStatus finds resident memory, now and at its highest, in bytes.
 func parseStatus(text []byte) (rss, peak int64) {
-	for line := range strings.Lines(string(text)) {
-		name, value, _ := strings.Cut(line, ":")
-		kb, _ := strconv.ParseInt(strings.TrimSuffix(strings.TrimSpace(value), " kB"), 10, 64)
-		switch name {
-		case "VmRSS":
-			rss = kb << 10
-		case "VmHWM":
-			peak = kb << 10
-		}
-	}
-	return rss, peak
+	return statusBytes(text, "\nVmRSS:"), statusBytes(text, "\nVmHWM:")
 }
 
-func readStat(pid int) (procStat, error) {
-	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	if err != nil {
-		return procStat{}, err
-	}
-	return parseStat(b)
+func statusBytes(text []byte, field string) int64 {
+	_, rest, _ := bytes.Cut(text, []byte(field))
+	value, _, _ := bytes.Cut(rest, []byte("kB"))
+	kb, _ := strconv.ParseInt(strings.TrimSpace(string(value)), 10, 64)
+	return kb << 10
 }
 
 // child is a process whose parent is watched, and the name of its program.
@@ -77,19 +54,40 @@ type child struct {
 	exe    string
 }
 
-// children are the live processes whose parent is one of these.
-func children(parents ...int) map[int]child {
-	found := map[int]child{}
-	all, _ := filepath.Glob("/proc/[0-9]*") // a longer pattern would list each, on the cores being measured
-	for _, path := range all {
-		pid, _ := strconv.Atoi(filepath.Base(path))
-		s, err := readStat(pid)
-		if err != nil || !slices.Contains(parents, s.parent) || s.parent == 0 {
+// census has the parent of each live process.
+type census map[int]int
+
+// next counts again, and reads only the processes that are new.
+func (c census) next() census {
+	now := census{}
+	entries, _ := os.ReadDir("/proc")
+	for _, e := range entries {
+		pid, err := strconv.Atoi(e.Name())
+		if err != nil {
 			continue
 		}
-		exe, err := os.Readlink(fmt.Sprintf("/proc/%d/exe", pid))
-		if err == nil {
-			found[pid] = child{s.parent, filepath.Base(exe)}
+		if now[pid] = c[pid]; !c.has(pid) {
+			line, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
+			now[pid], _ = parseParent(line)
+		}
+	}
+	return now
+}
+
+func (c census) has(pid int) bool {
+	_, ok := c[pid]
+	return ok
+}
+
+// children are the processes whose parent is one of these.
+func (c census) children(parents ...int) map[int]child {
+	found := map[int]child{}
+	for pid, parent := range c {
+		if parent == 0 || !slices.Contains(parents, parent) {
+			continue
+		}
+		if exe, err := os.Readlink(fmt.Sprintf("/proc/%d/exe", pid)); err == nil {
+			found[pid] = child{parent, filepath.Base(exe)}
 		}
 	}
 	return found

@@ -3,22 +3,18 @@ package main
 import (
 	"os"
 	"os/exec"
+	"syscall"
 	"testing"
 	"time"
 )
 
-func TestParseStat(t *testing.T) {
-	line := []byte("42 (a) name (x) R 7 42 42 0 -1 4194304 5 0 0 0 150 25 900 900 20 0 9 0 1 2 3\n")
-	got, err := parseStat(line)
-	if err != nil {
-		t.Fatal(err)
+func TestParseParent(t *testing.T) {
+	if got, err := parseParent([]byte("42 (a) name (x) R 7 42 42 0 -1 4194304 5 0 0 0 150 25\n")); got != 7 || err != nil {
+		t.Errorf("got %d, %v", got, err)
 	}
-	if want := (procStat{parent: 7, cpu: 1750 * time.Millisecond}); got != want {
-		t.Errorf("got %+v, want %+v", got, want)
-	}
-	for _, bad := range []string{"", "42", "42 (a) R 7", "42 (a) R x 42 42 0 -1 4194304 5 0 0 0 150 25 900"} {
-		if _, err := parseStat([]byte(bad)); err == nil {
-			t.Errorf("parseStat(%q): no error", bad)
+	for _, bad := range []string{"", "42", "42 (a) R", "42 (a) R x 42"} {
+		if _, err := parseParent([]byte(bad)); err == nil {
+			t.Errorf("parseParent(%q): no error", bad)
 		}
 	}
 }
@@ -30,18 +26,23 @@ func TestParseStatus(t *testing.T) {
 	}
 }
 
-func TestReadStatOfThisProcess(t *testing.T) {
-	s, err := readStat(os.Getpid())
-	if err != nil {
-		t.Fatal(err)
+func TestCPUIsThatOfAllThreads(t *testing.T) {
+	used := func() time.Duration {
+		var u syscall.Rusage
+		if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
+			t.Fatal(err)
+		}
+		return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 	}
-	if s.parent != os.Getppid() {
-		t.Errorf("parent %d, want %d", s.parent, os.Getppid())
+	before := used()
+	got, err := cpuOf(os.Getpid())
+	if after := used() + 2*time.Microsecond; err != nil || got < before || got > after { // both parts are rounded down
+		t.Errorf("got %v, %v; want from %v to %v", got, err, before, after)
 	}
 }
 
 func TestChildrenByProgram(t *testing.T) {
-	cmd := exec.Command("cat")
+	cmd, before := exec.Command("cat"), census{}.next()
 	in, err := cmd.StdinPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -51,7 +52,7 @@ func TestChildrenByProgram(t *testing.T) {
 	}
 	defer cmd.Wait()
 	defer in.Close()
-	if _, ok := children(os.Getpid())[cmd.Process.Pid]; !ok {
+	if _, ok := before.next().next().children(os.Getpid())[cmd.Process.Pid]; !ok {
 		t.Errorf("child %d not found", cmd.Process.Pid)
 	}
 }

@@ -57,7 +57,7 @@ func (h *harness) runRotation(ctx context.Context, c benchCase, logs int64) (cpu
 	if err := g.Wait(); err != nil {
 		return 0, err
 	}
-	return max(watch.twgSeconds(began, time.Now()), 1.0/ticksPerSecond), h.database.holdsEachOnce(ctx, "topic, position, value", logs*(linesPerFile+2))
+	return max(watch.twgSeconds(began, time.Now()), leastCPU), h.database.holdsEachOnce(ctx, "topic, position, value", logs*(linesPerFile+2))
 }
 
 const rotationText = `pipeline "bench" {

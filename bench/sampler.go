@@ -34,10 +34,14 @@ type track struct {
 	peak    int64
 }
 
+// serves reports whether the process is the broker's or the database's, whose memory is not counted.
+func (t *track) serves() bool { return t.role == roleBroker || t.role == roleDatabase }
+
 // sampler watches processes of one run. A process that ends keeps its last
 // sample, at most cpuEvery old.
 type sampler struct {
 	tracks map[int]*track
+	census census
 	root   int
 	// database is the server's first process, whose children count as it does;
 	// 0: there is none.
@@ -72,10 +76,7 @@ func (s *sampler) loop() {
 		}
 		memory, sum := n%memoryEvery == 0, 0.0
 		for pid, tr := range s.tracks {
-			rss := tr.sample(pid, memory || tr.peak == 0)
-			if tr.role != roleBroker && tr.role != roleDatabase {
-				sum += rss
-			}
+			sum += tr.sample(pid, memory || tr.peak == 0)
 		}
 		if memory {
 			s.total.add(time.Now(), sum)
@@ -89,7 +90,8 @@ func (s *sampler) loop() {
 }
 
 func (s *sampler) search() {
-	for pid, c := range children(s.root, s.database) {
+	s.census = s.census.next()
+	for pid, c := range s.census.children(s.root, s.database) {
 		switch {
 		case s.tracks[pid] != nil:
 		case c.parent == s.database:
@@ -111,12 +113,12 @@ func pluginRole(exe string) string {
 // alive, else 0.
 func (t *track) sample(pid int, memory bool) float64 {
 	now := time.Now()
-	st, err := readStat(pid)
+	cpu, err := cpuOf(pid)
 	if err != nil {
 		return 0
 	}
-	t.cpu.add(now, st.cpu.Seconds())
-	if !memory {
+	t.cpu.add(now, cpu.Seconds())
+	if !memory || t.serves() {
 		return 0
 	}
 	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
@@ -171,7 +173,7 @@ func (s *sampler) peakBytes(role string) int64 {
 func (s *sampler) peakByProgram() map[string]int64 {
 	peaks := map[string]int64{}
 	for _, t := range s.tracks {
-		if t.role != roleBroker && t.role != roleDatabase {
+		if !t.serves() {
 			peaks[t.program] = max(peaks[t.program], t.peak)
 		}
 	}

@@ -20,10 +20,8 @@ func TestSamplerMeasuresByRole(t *testing.T) {
 	defer in.Close()
 	s := startSampler(cmd.Process.Pid, roleHost, os.Getpid(), 0)
 	s.finish() // after one sample at least
-	for _, role := range []string{roleHost, roleBroker} {
-		if s.peakBytes(role) == 0 {
-			t.Errorf("%s: no memory seen", role)
-		}
+	if s.peakBytes(roleHost) == 0 || s.tracks[os.Getpid()].cpu.at(time.Now()) == 0 {
+		t.Error("the host's memory or the broker's CPU was not seen")
 	}
 	if s.peakBytes(roleSink) != 0 {
 		t.Error("a sink was seen")
