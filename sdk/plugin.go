@@ -154,6 +154,9 @@ type Capabilities struct {
 	ReadsTables bool
 	// FixedTables: a typed sink has the same tables for all topics.
 	FixedTables bool
+	// RebuildStreams is how many streams the sink writes at once in a session that
+	// Rebuilds. The host then sends that many in turns. Zero: one.
+	RebuildStreams int
 	// MaxBatchBytes bounds one batch's frame; zero: the transport's limit.
 	MaxBatchBytes int64
 	// HoldsUntilClose: receipts come when a file, not a batch, is complete;

@@ -25,6 +25,9 @@ type Session struct {
 	Limits   Limits
 	// Role says whether this session gates.
 	Role Role
+	// Rebuilds says that the session fills a secondary's holes from raw, and that the
+	// order between streams is free. A sink that upserts has no such session.
+	Rebuilds bool
 	// Granularity is how fine the host commits: with GranularityRecord a sink
 	// should answer as early as it can, also parts of a span.
 	Granularity Granularity

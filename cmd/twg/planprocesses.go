@@ -64,7 +64,7 @@ func pluginProcesses(p *checkedPipeline) []processMemory {
 	}
 	out = append(out, processOf(p, p.gate().plugin, inWork, replays).named(p.gate().Name, ""))
 	for _, s := range secondaries {
-		live, rebuilds := processOf(p, s.plugin, s.Buffer, 0), processOf(p, s.plugin, p.Recovery.Budget, 0)
+		live, rebuilds := processOf(p, s.plugin, s.Buffer, 0), rebuilderOf(p, s)
 		switch {
 		case p.Role == config.RoleIngest && s.upserts(), p.Role == config.RoleRecovery && p.Skips(s.Sink):
 		case !p.rebuilds(s.Name):
@@ -100,6 +100,16 @@ func processOf(p *checkedPipeline, plugin *checkedPlugin, inWork int64, replays 
 	out.UsualBytes = pluginBase + said.Usual + int64(replays)*said.Replay
 	beyond := largestFrame(p) - frameOverhead - int64(sdk.DefaultLimits.FrameBytes)
 	out.ExtremeBytes = said.Extreme + int64(said.Frames)*beyond
+	return out
+}
+
+// rebuilderOf is the process that recovery writes through. If it writes several streams
+// at once, it may hold all that is in flight on top of what it said.
+func rebuilderOf(p *checkedPipeline, s checkedSink) processMemory {
+	out := processOf(p, s.plugin, p.Recovery.Budget, 0)
+	if !out.Assumed && !s.upserts() && s.plugin.caps.RebuildStreams > 1 {
+		out.UsualBytes += sdk.Garbage * p.Recovery.Budget
+	}
 	return out
 }
 

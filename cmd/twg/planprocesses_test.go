@@ -92,3 +92,14 @@ func TestOnlySecondariesArePlannedWithSecondaryMemory(t *testing.T) {
 		t.Errorf("the plan fell by %d MiB, want 15 for each of lake's two processes", saved/mib)
 	}
 }
+
+func TestARebuildOfSeveralStreamsAtOnceIsPlannedWithRecoverysBudget(t *testing.T) {
+	for role, want := range map[config.Role]int64{config.RoleIngest: 0, config.RoleBoth: 8, config.RoleRecovery: 8} {
+		p := plannedPipeline(role)
+		before := planMemory(p).UsualBytes
+		p.sinks[1].plugin.caps.RebuildStreams = 2
+		if more := planMemory(p).UsualBytes - before; more != want*mib {
+			t.Errorf("role %s: the plan rose by %d MiB, want %d", role, more/mib, want)
+		}
+	}
+}

@@ -29,7 +29,7 @@ func (r *Worker) groupSize(w *sdk.RecoveryWindow) int {
 // after a claim that went well: during an outage, every group would fail.
 func (r *Worker) withCompany(ctx context.Context, first *sdk.RecoveryWindow) []sdk.RecoveryWindow {
 	alone := []sdk.RecoveryWindow{*first}
-	if r.cfg.Bulk == nil || !r.steady || r.groupSize(first) == 1 || r.roomBeside(first) <= 0 {
+	if r.cfg.Bulk == nil || !r.steady || r.groupSize(first) == 1 || r.roomBeside(first) <= 0 && r.abreast() == 1 {
 		return alone
 	}
 	more, err := r.claimCompany(ctx, first)
@@ -71,7 +71,7 @@ func (r *Worker) choose(first *sdk.RecoveryWindow, queue []sdk.RecoveryWindow) (
 			}
 			mixed += r.records(w)
 		}
-		if room -= r.records(w); room < 0 {
+		if room -= r.records(w); room < 0 && (len(streams) >= r.abreast() || !r.mayAlternate(first, w)) {
 			break
 		}
 		out, streams[w.Stream] = append(out, w), true
@@ -109,6 +109,7 @@ func (r *Worker) free(w *sdk.RecoveryWindow) bool {
 
 // roomBeside is how many more records w's group may have. As a rule a group is no larger
 // than a window, which leaves work for other hosts. But every group reads its files anew.
+// Windows that go abreast need no room.
 func (r *Worker) roomBeside(w *sdk.RecoveryWindow) float64 {
 	if r.cfg.RawInFiles {
 		return math.Inf(1)

@@ -24,6 +24,8 @@ type Config struct {
 	Sink sdk.Sink
 	// SinkInFiles means that it answers only when a file is complete, so each flush makes one.
 	SinkInFiles bool
+	// Abreast is how many streams it writes at once: see abreast.go.
+	Abreast int
 	// TablePerTopic means that it is typed, and may have a table for each topic.
 	TablePerTopic bool
 	// DurableFlush means that writes count only once the sink reports them flushed.
@@ -65,5 +67,6 @@ func (c Config) Between(raw, sink sdk.Capabilities) Config {
 	c.Bulk, c.RawInFiles = sdk.BulkOf(c.Store, raw), raw.HoldsUntilClose
 	c.SinkInFiles, c.TablePerTopic = sink.HoldsUntilClose, sink.Typed() && !sink.FixedTables
 	c.DurableFlush, c.OwnCoverage = sink.FlushesLater(), sink.OwnCoverage
+	c.Abreast = sink.RebuildStreams
 	return c
 }

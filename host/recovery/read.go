@@ -20,6 +20,9 @@ func (d *delivery) readAll(ctx context.Context) error {
 
 func (d *delivery) readHoles(ctx context.Context) error {
 	send := func(b *sdk.Batch) error { return d.sendMissing(ctx, b) }
+	if len(d.legs) > 1 && d.r.abreast() > 1 && !d.r.cfg.RawInFiles { // files have the streams mixed already
+		return d.readInTurns(ctx, send)
+	}
 	if len(d.legs) > 1 {
 		var all []sdk.Window
 		for _, l := range d.legs {

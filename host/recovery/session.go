@@ -41,7 +41,8 @@ func (r *Worker) openSession(ctx context.Context) (*session, error) {
 	s := &session{id: r.lastSession, open: map[uint64]*part{}, answers: answers{}, changed: make(chan struct{}, 1), needsFlush: r.cfg.DurableFlush}
 	s.life, s.end = context.WithCancel(context.WithoutCancel(ctx))
 	w, err := r.cfg.Sink.Open(ctx, sdk.Session{
-		ID: s.id, Role: sdk.RoleSecondary, Pipeline: r.cfg.Pipeline, Owner: r.cfg.Owner, Limits: r.cfg.Limits, Report: s.handleReceipt, Flushed: s.handleFlushed, Fail: s.failFromSink,
+		ID: s.id, Role: sdk.RoleSecondary, Rebuilds: r.cfg.InOrder == nil, Pipeline: r.cfg.Pipeline, Owner: r.cfg.Owner, Limits: r.cfg.Limits,
+		Report: s.handleReceipt, Flushed: s.handleFlushed, Fail: s.failFromSink,
 	})
 	if err != nil {
 		s.end()

@@ -1467,9 +1467,11 @@ type Capabilities struct {
 	Drains bool `protobuf:"varint,46,opt,name=drains,proto3" json:"drains,omitempty"`
 	// A store whose rows can outlast their coverage. Coverage of the lane "(rows)" then
 	// ends behind a stream's last row, if a new record at that position could be dropped.
-	FindsRows     bool `protobuf:"varint,48,opt,name=finds_rows,json=findsRows,proto3" json:"finds_rows,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	FindsRows bool `protobuf:"varint,48,opt,name=finds_rows,json=findsRows,proto3" json:"finds_rows,omitempty"`
+	// Of a sink: how many streams it writes at once when it is rebuilt. 0: one.
+	RebuildStreams int32 `protobuf:"varint,49,opt,name=rebuild_streams,json=rebuildStreams,proto3" json:"rebuild_streams,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Capabilities) Reset() {
@@ -1752,6 +1754,13 @@ func (x *Capabilities) GetFindsRows() bool {
 		return x.FindsRows
 	}
 	return false
+}
+
+func (x *Capabilities) GetRebuildStreams() int32 {
+	if x != nil {
+		return x.RebuildStreams
+	}
+	return 0
 }
 
 // How long a sink that is in order may take to answer a batch.
@@ -5507,14 +5516,16 @@ func (*SinkEvent_Pong) isSinkEvent_Msg() {}
 func (*SinkEvent_Flushed) isSinkEvent_Msg() {}
 
 type OpenSink struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Session       uint64                 `protobuf:"varint,1,opt,name=session,proto3" json:"session,omitempty"`
-	Limits        *Limits                `protobuf:"bytes,2,opt,name=limits,proto3" json:"limits,omitempty"`
-	Pipeline      string                 `protobuf:"bytes,3,opt,name=pipeline,proto3" json:"pipeline,omitempty"`
-	Owner         string                 `protobuf:"bytes,4,opt,name=owner,proto3" json:"owner,omitempty"`
-	Granularity   Granularity            `protobuf:"varint,5,opt,name=granularity,proto3,enum=twg.v1.Granularity" json:"granularity,omitempty"`
-	Bypass        uint64                 `protobuf:"varint,6,opt,name=bypass,proto3" json:"bypass,omitempty"`               // as OpenSource.bypass
-	Role          Role                   `protobuf:"varint,40,opt,name=role,proto3,enum=twg.v1.Role" json:"role,omitempty"` // with feature "roles" only
+	state       protoimpl.MessageState `protogen:"open.v1"`
+	Session     uint64                 `protobuf:"varint,1,opt,name=session,proto3" json:"session,omitempty"`
+	Limits      *Limits                `protobuf:"bytes,2,opt,name=limits,proto3" json:"limits,omitempty"`
+	Pipeline    string                 `protobuf:"bytes,3,opt,name=pipeline,proto3" json:"pipeline,omitempty"`
+	Owner       string                 `protobuf:"bytes,4,opt,name=owner,proto3" json:"owner,omitempty"`
+	Granularity Granularity            `protobuf:"varint,5,opt,name=granularity,proto3,enum=twg.v1.Granularity" json:"granularity,omitempty"`
+	Bypass      uint64                 `protobuf:"varint,6,opt,name=bypass,proto3" json:"bypass,omitempty"`               // as OpenSource.bypass
+	Role        Role                   `protobuf:"varint,40,opt,name=role,proto3,enum=twg.v1.Role" json:"role,omitempty"` // with feature "roles" only
+	// The session fills a secondary's holes from raw, and the order between streams is free.
+	Rebuilds      bool `protobuf:"varint,41,opt,name=rebuilds,proto3" json:"rebuilds,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5596,6 +5607,13 @@ func (x *OpenSink) GetRole() Role {
 		return x.Role
 	}
 	return Role_ROLE_UNSPECIFIED
+}
+
+func (x *OpenSink) GetRebuilds() bool {
+	if x != nil {
+		return x.Rebuilds
+	}
+	return false
 }
 
 type SinkBatch struct {
@@ -9115,7 +9133,7 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x11ConfigureResponse\x128\n" +
 	"\fcapabilities\x18\x01 \x01(\v2\x14.twg.v1.CapabilitiesR\fcapabilities\x124\n" +
 	"\vdiagnostics\x18\x02 \x03(\v2\x12.twg.v1.DiagnosticR\vdiagnostics\x12\x1a\n" +
-	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\xcb\t\n" +
+	"\bfeatures\x18\x03 \x03(\tR\bfeatures\"\xf4\t\n" +
 	"\fCapabilities\x122\n" +
 	"\bposition\x18\x01 \x01(\x0e2\x16.twg.v1.PositionRegimeR\bposition\x12&\n" +
 	"\x06origin\x18\x02 \x01(\x0e2\x0e.twg.v1.OriginR\x06origin\x12\x18\n" +
@@ -9162,7 +9180,8 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x0ecostly_commits\x18- \x01(\bR\rcostlyCommits\x12\x16\n" +
 	"\x06drains\x18. \x01(\bR\x06drains\x12\x1d\n" +
 	"\n" +
-	"finds_rows\x180 \x01(\bR\tfindsRows\"=\n" +
+	"finds_rows\x180 \x01(\bR\tfindsRows\x12'\n" +
+	"\x0frebuild_streams\x181 \x01(\x05R\x0erebuildStreams\"=\n" +
 	"\n" +
 	"AnswerTime\x12\x15\n" +
 	"\x06max_ms\x18\x01 \x01(\x03R\x05maxMs\x12\x18\n" +
@@ -9415,7 +9434,7 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x04ping\x18\x06 \x01(\v2\f.twg.v1.PingH\x00R\x04ping\x12\"\n" +
 	"\x04pong\x18\a \x01(\v2\f.twg.v1.PongH\x00R\x04pong\x12+\n" +
 	"\aflushed\x18\b \x01(\v2\x0f.twg.v1.FlushedH\x00R\aflushedB\x05\n" +
-	"\x03msg\"\xef\x01\n" +
+	"\x03msg\"\x8b\x02\n" +
 	"\bOpenSink\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x04R\asession\x12&\n" +
 	"\x06limits\x18\x02 \x01(\v2\x0e.twg.v1.LimitsR\x06limits\x12\x1a\n" +
@@ -9423,7 +9442,8 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\x05owner\x18\x04 \x01(\tR\x05owner\x125\n" +
 	"\vgranularity\x18\x05 \x01(\x0e2\x13.twg.v1.GranularityR\vgranularity\x12\x16\n" +
 	"\x06bypass\x18\x06 \x01(\x04R\x06bypass\x12 \n" +
-	"\x04role\x18( \x01(\x0e2\f.twg.v1.RoleR\x04role\"\xbd\x02\n" +
+	"\x04role\x18( \x01(\x0e2\f.twg.v1.RoleR\x04role\x12\x1a\n" +
+	"\brebuilds\x18) \x01(\bR\brebuilds\"\xbd\x02\n" +
 	"\tSinkBatch\x12\x18\n" +
 	"\asession\x18\x01 \x01(\x04R\asession\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x12\"\n" +

@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"math"
 	"time"
 
 	"github.com/twg-io/twg/internal/twgpb"
@@ -31,7 +32,7 @@ func toCapabilities(c sdk.Capabilities) *twgpb.Capabilities {
 		GivesUp: c.GivesUp, Notes: c.Notes, RefusedIn: c.RefusedIn, WholeFrames: c.WholeFrames, ReadsTables: c.ReadsTables, FixedTables: c.FixedTables,
 		Topics: each(c.Topics, func(s string) []byte { return []byte(s) }), Shares: c.Shares, Renames: c.Renames, KeepsStart: c.KeepsStart, Bulk: c.Bulk, FindsRows: c.FindsRows,
 		Memory: toMemory(c.Memory), MaxFileAgeMs: c.MaxFileAge.Milliseconds(), CostlyCommits: c.CostlyCommits, Drains: c.Drains,
-		SecondaryMemory: toMemory(c.SecondaryMemory),
+		SecondaryMemory: toMemory(c.SecondaryMemory), RebuildStreams: int32(min(c.RebuildStreams, math.MaxInt32)),
 	}
 }
 
@@ -46,7 +47,7 @@ func fromCapabilities(c *twgpb.Capabilities) (sdk.Capabilities, error) {
 		GivesUp: c.GetGivesUp(), Notes: c.GetNotes(), RefusedIn: c.GetRefusedIn(), WholeFrames: c.GetWholeFrames(), ReadsTables: c.GetReadsTables(), FixedTables: c.GetFixedTables(),
 		Topics: each(c.GetTopics(), func(b []byte) string { return string(b) }), Shares: c.GetShares(), Renames: c.GetRenames(), KeepsStart: c.GetKeepsStart(), Bulk: c.GetBulk(), FindsRows: c.GetFindsRows(),
 		Memory: fromMemory(c.GetMemory()), MaxFileAge: fromFileAge(c.GetMaxFileAgeMs()), CostlyCommits: c.GetCostlyCommits(), Drains: c.GetDrains(),
-		SecondaryMemory: fromMemory(c.GetSecondaryMemory()),
+		SecondaryMemory: fromMemory(c.GetSecondaryMemory()), RebuildStreams: int(c.GetRebuildStreams()),
 	}
 	var ok bool
 	if out.Position, ok = keyOf(regimes, c.GetPosition()); !ok {

@@ -51,8 +51,8 @@ func TestConversionsLoseNothing(t *testing.T) {
 	trip(t, sdk.Description{Name: "n", Version: "v", Kind: sdk.KindSource, Doc: "d", Schema: []sdk.Attribute{{Name: "a", Type: `["list","string"]`, Required: true, Default: "[]", Sensitive: true, Doc: "x", Public: "u,v"}}}, toDescription, fromDescription)
 	trip(t, sdk.Capabilities{Position: sdk.PositionStore, Origin: sdk.OriginResumable}, toCapabilities, fromCapabilities)
 	trip(t, sdk.Capabilities{Durable: true, Replayable: true, OffsetStore: true, OwnCoverage: true, Fencing: true, Idempotent: true, AppendOnly: true, Shapes: []sdk.Shape{sdk.ShapeRaw, sdk.ShapeTable},
-		SecondaryMemory: sdk.Memory{Usual: 2, Frames: 1},
-		MaxBatchBytes:   7, HoldsUntilClose: true, MaxFileAge: time.Minute, Targets: []string{"directory"}, Topics: []string{"\xff"}, Shares: []string{"group"}, KeepsStart: true, FindsRows: true, CostlyCommits: true, Renames: true, Drains: true,
+		SecondaryMemory: sdk.Memory{Usual: 2, Frames: 1}, RebuildStreams: 2,
+		MaxBatchBytes: 7, HoldsUntilClose: true, MaxFileAge: time.Minute, Targets: []string{"directory"}, Topics: []string{"\xff"}, Shares: []string{"group"}, KeepsStart: true, FindsRows: true, CostlyCommits: true, Renames: true, Drains: true,
 		DurableFlush: true, GivesUp: []string{"g"}, Notes: []string{"n"}, RefusedIn: "r", WholeFrames: true, CanonicalTargets: []string{"file:/x"}, Memory: sdk.Memory{Usual: 1, Extreme: 2, Frames: 3, Replay: 4}}, toCapabilities, fromCapabilities)
 	for _, s := range []sdk.Severity{sdk.SeverityError, sdk.SeverityWarning} {
 		trip(t, sdk.Diagnostic{Severity: s, Path: []string{"a", "0"}, Summary: "s", Detail: "d"}, toDiagnostic, sure(fromDiagnostic))

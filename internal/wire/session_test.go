@@ -52,7 +52,7 @@ func (s *stepSink) Close(ctx context.Context) error {
 func openStep(t *testing.T, s *stepSink, g sdk.Granularity) (sdk.Writer, sdk.Session, chan sdk.Receipt, chan error) {
 	t.Helper()
 	ses, receipts, failed := sessionFor(1)
-	ses.Granularity = g
+	ses.Granularity, ses.Rebuilds = g, true
 	w, err := clientOf(t, s).Sink(sdk.Capabilities{}).Open(t.Context(), ses)
 	if err != nil {
 		t.Fatal(err)
@@ -105,7 +105,7 @@ func TestWriteBlocksWithoutCreditAndFlushGetsThrough(t *testing.T) {
 func TestPartsAreAnsweredUnderGranularityRecord(t *testing.T) {
 	s := newStepSink()
 	w, at, receipts, _ := openStep(t, s, sdk.GranularityRecord)
-	if at.Granularity != sdk.GranularityRecord || at.ID != 1 || at.Pipeline != "p" || at.Owner != "o" || at.Limits != sdk.DefaultLimits {
+	if at.Granularity != sdk.GranularityRecord || !at.Rebuilds || at.ID != 1 || at.Pipeline != "p" || at.Owner != "o" || at.Limits != sdk.DefaultLimits {
 		t.Errorf("session %+v", at)
 	}
 	b := batchOf(t, orders, 0, 4, 10)

@@ -99,7 +99,7 @@ func (r *sinkRun) serve() error {
 
 func (r *sinkRun) session() sdk.Session {
 	return sdk.Session{ID: r.open.Session, Pipeline: r.open.Pipeline, Owner: r.open.Owner, Limits: fromLimits(r.open.Limits),
-		Granularity: fromGranularity(r.open.Granularity), Role: fromRole(r.open.Role), Report: r.report, Flushed: r.flushed, Fail: r.fail}
+		Granularity: fromGranularity(r.open.Granularity), Role: fromRole(r.open.Role), Rebuilds: r.open.Rebuilds, Report: r.report, Flushed: r.flushed, Fail: r.fail}
 }
 
 // begin says Opened and grants the first credit.

@@ -54,6 +54,34 @@ func TestConnectionsFollowPartitionsCoresAndRoom(t *testing.T) {
 	}
 }
 
+func TestASecondaryTakesASecondConnectionOnlyWhileItIsRebuilt(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		rebuilds bool
+		set      string
+		want     int64
+	}{
+		"live":          {false, "", 1},
+		"rebuilt":       {true, "", 2},
+		"as configured": {true, `,"connections":1`, 1},
+	} {
+		r := newRig(t, shared)
+		r.set, r.role, r.rebuilds = c.set, sdk.RoleSecondary, c.rebuilds
+		ses := r.open(r.sink())
+		r.exec("alter table raw add backend integer default pg_backend_pid()")
+		for _, file := range []string{"a", "b", "c"} {
+			k := sdk.Stream{Topic: "logs", Incarnation: file}
+			ses.deliver(batchOf(t, piece{k, sdk.Epoch{}, 0, 5, nil}), batchOf(t, piece{k, sdk.Epoch{}, 5, 10, nil}))
+		}
+		if got := r.number("select count(distinct backend) from raw"); got != c.want {
+			t.Errorf("%s: %d connections wrote, want %d", name, got, c.want)
+		}
+		if r.rows() != 30 || r.number("select count(distinct (incarnation, backend)) from raw") != 3 {
+			t.Errorf("%s: a stream lacks rows or has changed its connection", name)
+		}
+	}
+}
+
 func TestStreamsWhoseRowsMayReplaceEachOtherShareAConnection(t *testing.T) {
 	defer func(before int) { cores = before }(cores)
 	cores = 4

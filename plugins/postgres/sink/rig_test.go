@@ -61,6 +61,8 @@ type rig struct {
 	dsn  string
 	set  string // more settings, with a comma before each
 	role sdk.Role
+
+	rebuilds bool
 }
 
 var databases atomic.Int64
@@ -173,7 +175,7 @@ func (r *rig) open(s *Sink) *session {
 
 func (r *rig) tryOpen(s *Sink) (*session, error) {
 	ses := &session{t: r.t, id: sessions.Add(1), moved: make(chan struct{}), outcomes: map[uint64][]sdk.Outcome{}}
-	w, err := s.Open(context.Background(), sdk.Session{ID: ses.id, Pipeline: "test", Owner: "test", Role: r.role, Limits: sdk.DefaultLimits,
+	w, err := s.Open(context.Background(), sdk.Session{ID: ses.id, Pipeline: "test", Owner: "test", Role: r.role, Rebuilds: r.rebuilds, Limits: sdk.DefaultLimits,
 		Report: func(rc sdk.Receipt) {
 			ses.change(func() { ses.outcomes[rc.Seq] = append(ses.outcomes[rc.Seq], rc.Outcomes...) })
 		},
