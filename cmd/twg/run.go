@@ -173,7 +173,7 @@ func (r *run) runTogether(ctx context.Context, cancel context.CancelFunc) {
 
 // stopsOthers is false for a pipeline that failed only after it had caught up.
 func stopsOthers(err error) bool {
-	return err != nil && !errors.Is(err, pipeline.ErrTopicsAbsent) && !errors.Is(err, pipeline.ErrTooManyRefused)
+	return err != nil && !errors.Is(err, pipeline.ErrTopicsAbsent) && !errors.Is(err, pipeline.ErrTooManyRefused) && !errors.Is(err, pipeline.ErrBacklogGone)
 }
 
 func (r *run) ended(i int) {

@@ -27,6 +27,7 @@ type assignments struct {
 	lastRun uint64
 	revokes []*revoke
 	gapped  []*stream
+	past    *pastStreams
 
 	witnesses witnesses
 	receipts  uint64 // durable outcomes so far
@@ -61,7 +62,7 @@ func newAssignments(e *env, gate *ackgate.Gate, commits *committer, lanes laneCo
 		env: e, assignmentHooks: hooks, gate: gate, commits: commits, lanes: lanes,
 		streams: map[sdk.Stream]*stream{}, byKey: map[sdk.Stream]*stream{}, byRun: map[uint64]*stream{}, lastRun: sinksession.RandomID(),
 		strays: map[sdk.Stream][]uint64{}, begun: map[sdk.Stream]bool{}, resumed: map[string]bool{},
-		starting: make(chan struct{}, 1), acquired: newPastEpochs(), witnesses: witnesses{},
+		starting: make(chan struct{}, 1), acquired: newPastEpochs(), witnesses: witnesses{}, past: newPastStreams(&e.cfg),
 	}
 }
 
@@ -87,6 +88,7 @@ func (a *assignments) add(src *source, as []sdk.Assignment) {
 		}
 		streams[i] = &stream{key: next.Stream, assignment: next, strays: a.strays[next.Stream], began: sdk.NoPosition, idle: time.Now(), end: -1, target: -1}
 		delete(a.strays, next.Stream)
+		a.past.noteAssigned(next.Stream)
 		a.streams[next.Stream], a.byKey[next.Stream] = streams[i], streams[i]
 	}
 	a.start(src, streams, false)
@@ -100,6 +102,7 @@ func (a *assignments) drop(streams ...*stream) {
 		if a.isCurrent(st) {
 			delete(a.streams, st.assignment.Stream)
 			a.droppedAt = time.Now()
+			a.past.noteDropped(st)
 		}
 		a.unkey(st)
 	}

@@ -76,7 +76,7 @@ type Config struct {
 	IgnoreSeeks bool
 	// UntilCaughtUp ends the run once everything that the source had at its
 	// start is durable and committed; with ErrTopicsAbsent if a topic is
-	// missing.
+	// missing, and under GapFail with ErrBacklogGone if one went away unread.
 	UntilCaughtUp bool
 	// CommandArgs select this pipeline in the commands that messages suggest.
 	CommandArgs []string
