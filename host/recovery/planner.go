@@ -28,6 +28,9 @@ func (r *Worker) plan(ctx context.Context, streams []sdk.Stream, o Options) erro
 	if r.cfg.InOrder != nil {
 		o.Windows = 1
 		r.noteHeldUp(known)
+		if err := r.warnOfOrphans(ctx, known); err != nil {
+			return err
+		}
 	}
 	if o.Windows == 0 {
 		o.Windows = max(maxWindows/max(len(known), 1), minWindows)

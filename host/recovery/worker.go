@@ -36,6 +36,8 @@ type Worker struct {
 	steady   bool                 // the latest claim finished its windows
 	queue    []sdk.RecoveryWindow // the lane's windows in the order of their turns, as last listed
 	heldUp   map[sdk.Stream]bool  // by their predecessors, at the last planning
+	orphans  map[sdk.Stream]bool  // that were warned of
+	surveyed bool                 // neverBegun has looked
 	searcher *searcher
 	// delivering is full while batches may be in flight, or their answers unrecorded.
 	delivering chan struct{}
@@ -57,6 +59,7 @@ func New(cfg Config) *Worker {
 		lastSession: sinksession.RandomID(), run: sinksession.RandomID(),
 		watched: map[uint64]watchedLease{}, claimed: map[uint64]uint64{}, smaller: map[uint64]int{}, delivering: make(chan struct{}, 1),
 		lost: map[sdk.Stream]*coverage.Set{}, toRetry: map[sdk.Stream]*coverage.Set{}, spread: map[sdk.Stream]float64{},
+		orphans: map[sdk.Stream]bool{},
 	}
 	r.backlog.Unreached = cfg.Check != nil
 	r.searcher = newSearcher(r)
