@@ -118,6 +118,9 @@ func (c *resetCmd) survey(ctx context.Context, in *intervention) ([]reset.Offer,
 		store, _ = in.cfg.Sink.(sdk.OffsetStore)
 	}
 	offers, err := reset.Survey(ctx, in.cfg.Source, store, in.cfg.Limits, streamPattern(c.Stream), c.start.Goal)
+	if errors.Is(err, reset.ErrNoTimes) {
+		return nil, &exitError{exitUsage, in.about(in.p, fmt.Errorf("--start %s: %w", c.Start, err))}
+	}
 	if errors.Is(err, reset.ErrNoStream) {
 		err = fmt.Errorf("--stream %s: %w within %s; check the name with twg status, see that the source is allowed to read it, and stop the hosts that run this pipeline", c.Stream, err, c.ConnectTimeout)
 	}

@@ -86,7 +86,7 @@ func TestFilesHaveNoTimeToResetTo(t *testing.T) {
 	w := newWorld(t, from(logFile, lake))
 	w.source.add("a")
 	w.catchUpCalmly()
-	w.sh(resetAll+" --yes --start yesterday", 3, "files have no time")
+	w.sh(resetAll+" --yes --start yesterday", 2, "files have no time")
 	w.catchUpCalmly()
 	w.want("a")
 }

@@ -2,6 +2,7 @@ package reset
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/twg-io/twg/sdk"
@@ -12,6 +13,9 @@ type Goal struct {
 	At          sdk.StartAt
 	TimestampMS int64
 }
+
+// ErrNoTimes says that the source knows its streams, but refuses to look for a time in them.
+var ErrNoTimes = errors.New("the source cannot begin at a time")
 
 // measure asks in ascending order, so the positions stay in order while a stream grows or expires.
 func measure(ctx context.Context, r sdk.Reader, offers []Offer, goal Goal) (err error) {
@@ -34,6 +38,9 @@ func resolve(ctx context.Context, r sdk.Reader, offers []Offer, g Goal) (map[sdk
 		queries = append(queries, sdk.Query{Stream: o.Stream, At: g.At, TimestampMS: g.TimestampMS})
 	}
 	got, err := r.Resolve(ctx, queries)
+	if g.At == sdk.StartTimestamp && sdk.KindOf(err) == sdk.KindFatal {
+		return nil, fmt.Errorf("%w: %w", ErrNoTimes, err)
+	}
 	positions := map[sdk.Stream]int64{}
 	for _, x := range got {
 		if x.Position >= 0 {
