@@ -100,7 +100,12 @@ func (e *events) Gap(g sdk.Gap) { e.post(func() { e.p.assigned.handleGap(g) }) }
 
 func (e *events) Lag(lags []sdk.Lag) { e.post(func() { e.p.assigned.noteEnds(lags) }) }
 
-func (e *events) Topics(list []sdk.Topic) { e.post(func() { e.p.in.topics.update(list) }) }
+func (e *events) Topics(list []sdk.Topic) {
+	e.post(func() {
+		e.p.in.topics.update(list)
+		e.p.assigned.past.noteTopics(list)
+	})
+}
 
 func (e *events) Ended(runs []uint64) { e.post(func() { e.p.assigned.markEnded(runs) }) }
 

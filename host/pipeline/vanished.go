@@ -18,15 +18,25 @@ var ErrBacklogGone = errors.New("a topic was deleted or created anew before its 
 type pastStreams struct {
 	caughtUp     map[sdk.Stream]bool // of those that were dropped, by the source's name
 	incarnations map[string]string   // each topic's latest
+	// reported are the topics that the source has said are there. Files are not: they
+	// have several incarnations at a time, and tell of their losses as gaps.
+	reported map[string]bool
 }
 
-// newPastStreams returns nil, which remembers nothing, where no backlog can vanish unnoticed.
-// A source that keeps its start, as of files, has several incarnations at a time.
+// newPastStreams returns nil, which remembers nothing, for a run without an end.
 func newPastStreams(cfg *Config) *pastStreams {
-	if !cfg.UntilCaughtUp || cfg.SourceCaps.KeepsStart {
+	if !cfg.UntilCaughtUp {
 		return nil
 	}
-	return &pastStreams{caughtUp: map[sdk.Stream]bool{}, incarnations: map[string]string{}}
+	return &pastStreams{caughtUp: map[sdk.Stream]bool{}, incarnations: map[string]string{}, reported: map[string]bool{}}
+}
+
+func (p *pastStreams) noteTopics(list []sdk.Topic) {
+	for _, t := range list {
+		if p != nil && t.Presence == sdk.TopicThere {
+			p.reported[t.Name] = true
+		}
+	}
 }
 
 func (p *pastStreams) noteAssigned(s sdk.Stream) {
@@ -36,7 +46,7 @@ func (p *pastStreams) noteAssigned(s sdk.Stream) {
 }
 
 func (p *pastStreams) noteDropped(st *stream) {
-	if s := st.assignment.Stream; p != nil && !p.caughtUp[s] {
+	if s := st.assignment.Stream; p != nil && p.reported[s.Topic] && !p.caughtUp[s] {
 		p.caughtUp[s] = st.target >= 0 && st.held.FirstHole() >= st.target
 	}
 }

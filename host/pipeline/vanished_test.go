@@ -45,9 +45,12 @@ func TestABacklogThatGoesWithItsTopic(t *testing.T) {
 				topic, sink, log := newTopic(1, c.end), &fakeSink{store: newStore()}, &strings.Builder{}
 				topic.ends[other] = backlog
 				cfg, src := config(topic, sink), &pacedSource{&fakeSource{topic: topic}}
-				cfg.Source, cfg.OnGap, cfg.SourceCaps.KeepsStart, cfg.Logger = src, c.onGap, c.files, slog.New(slog.NewTextHandler(log, nil))
+				cfg.Source, cfg.OnGap, cfg.Logger = src, c.onGap, slog.New(slog.NewTextHandler(log, nil))
 				time.AfterFunc(time.Second, func() {
 					r := src.reader()
+					if !c.files {
+						report(there("t"), there("u"))(r.ev)
+					}
 					runs := []uint64{r.runOf(part(0))}
 					_ = r.Drop(t.Context(), runs)
 					r.ev.Lost(runs)
