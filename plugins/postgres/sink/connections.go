@@ -17,8 +17,6 @@ const (
 	perCore = 2
 	// mostByDefault bounds the memory, and the share of a server, that nobody asked for.
 	mostByDefault = 4
-	// whileRebuilt are enough for what the one connection that reads raw can give.
-	whileRebuilt = 2
 	// leftToOthers is how many connections must stay free. The store, replays and
 	// other sinks cannot do without theirs.
 	leftToOthers = 16
@@ -31,9 +29,6 @@ var cores = runtime.GOMAXPROCS(0)
 func (s Settings) mostConnections() int {
 	return cmp.Or(s.Connections, min(perCore*cores, mostByDefault))
 }
-
-// rebuildConnections is how many write at once while a secondary is rebuilt.
-func (s Settings) rebuildConnections() int { return cmp.Or(s.Connections, whileRebuilt) }
 
 // asSecondary returns the settings of a live secondary, which adds no connections by itself.
 func (s Settings) asSecondary() Settings {

@@ -54,15 +54,16 @@ func TestConnectionsFollowPartitionsCoresAndRoom(t *testing.T) {
 	}
 }
 
-func TestASecondaryTakesASecondConnectionOnlyWhileItIsRebuilt(t *testing.T) {
-	t.Parallel()
+func TestASecondaryAddsConnectionsOnlyWhileItIsRebuilt(t *testing.T) {
+	defer func(before int) { cores = before }(cores)
+	cores = 4
 	for name, c := range map[string]struct {
 		rebuilds bool
 		set      string
 		want     int64
 	}{
 		"live":          {false, "", 1},
-		"rebuilt":       {true, "", 2},
+		"rebuilt":       {true, "", 3},
 		"as configured": {true, `,"connections":1`, 1},
 	} {
 		r := newRig(t, shared)

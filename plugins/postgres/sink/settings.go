@@ -53,7 +53,7 @@ func (s Settings) capabilities(dial *pgdial.Dialer, name pgx.Identifier) sdk.Cap
 		CanonicalTargets: canonical(dial, name),
 		Memory:           s.memory(),
 		SecondaryMemory:  s.asSecondary().memory(),
-		RebuildStreams:   s.rebuildConnections(),
+		RebuildStreams:   s.mostConnections(),
 	}
 }
 

@@ -25,10 +25,10 @@ func newWriter(ctx context.Context, cfg *config, ses sdk.Session) (*writer, erro
 	switch {
 	case err != nil:
 		return nil, err
-	case cfg.set.Connections == 0 && ses.Role == sdk.RoleGating: // the others must not compete with it
+	case cfg.set.Connections == 0 && ses.Role == sdk.RoleGating: // a live secondary must not compete with it
 		w.RunUpTo(len(cfg.troubles.write), cfg.family, workers[0], w.hire(cfg))
 	case cfg.set.Connections == 0 && ses.Rebuilds:
-		w.RunUpTo(whileRebuilt, nil, workers[0], w.hire(cfg))
+		w.RunUpTo(len(cfg.troubles.write), nil, workers[0], w.hire(cfg))
 	case cfg.typed != nil && cfg.typed.Upsert: // a log's files keep their order
 		w.RunGrouped(func(topic string) string { return topic }, workers...)
 	default:
