@@ -103,7 +103,7 @@ func (p *Pipeline) ingest(ctx context.Context) error {
 	unanswered := p.secondaries.reportUnanswered(p.final.Secondaries)
 	close(p.done)
 	if err == nil && p.cfg.UntilCaughtUp && ctx.Err() == nil {
-		err = errors.Join(unanswered, p.checkRefused(), p.checkVanished())
+		err = errors.Join(unanswered, p.checkRefused(), p.checkVanished(ctx))
 	}
 	return err
 }

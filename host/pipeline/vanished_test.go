@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/twg-io/twg/sdk"
+	"github.com/twg-io/twg/sdk/coverage"
 )
 
 // A second into the run, the source takes partition 0 away. Another topic keeps the run going.
@@ -28,17 +29,19 @@ func TestABacklogThatGoesWithItsTopic(t *testing.T) {
 		then         func(sdk.Events)
 		onGap        GapPolicy
 		files        bool
+		elsewhere    bool // another member stores the rest
 		want         error
 		wantsAnAlarm bool
 	}{
-		"created anew":             {end: backlog, then: assign(anew), want: ErrBacklogGone},
-		"no longer matched":        {end: backlog, then: report(there("u")), want: ErrBacklogGone},
-		"with on_gap = continue":   {end: backlog, then: assign(anew), onGap: GapContinue, wantsAnAlarm: true},
-		"created anew, all stored": {end: none, then: assign(anew)},
-		"deleted, all stored":      {end: none, then: report(there("u"))},
-		"given to another member":  {end: backlog, then: report(there("t"), there("u"))},
-		"given back":               {end: backlog, then: assign(part(0))},
-		"a rotated file":           {end: backlog, then: assign(anew), files: true},
+		"created anew":               {end: backlog, then: assign(anew), want: ErrBacklogGone},
+		"no longer matched":          {end: backlog, then: report(there("u")), want: ErrBacklogGone},
+		"with on_gap = continue":     {end: backlog, then: assign(anew), onGap: GapContinue, wantsAnAlarm: true},
+		"created anew, all stored":   {end: none, then: assign(anew)},
+		"deleted, all stored":        {end: none, then: report(there("u"))},
+		"given to another member":    {end: backlog, then: report(there("t"), there("u"))},
+		"finished by another member": {end: backlog, then: assign(anew), elsewhere: true},
+		"given back":                 {end: backlog, then: assign(part(0))},
+		"a rotated file":             {end: backlog, then: assign(anew), files: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -54,6 +57,11 @@ func TestABacklogThatGoesWithItsTopic(t *testing.T) {
 					runs := []uint64{r.runOf(part(0))}
 					_ = r.Drop(t.Context(), runs)
 					r.ev.Lost(runs)
+					if c.elsewhere {
+						sink.store.mu.Lock()
+						sink.store.hold(part(0), coverage.Interval{Next: c.end})
+						sink.store.mu.Unlock()
+					}
 					c.then(r.ev)
 				})
 				if _, err := run(t, cfg); !errors.Is(err, c.want) || strings.Contains(log.String(), "ALARM") != c.wantsAnAlarm {
@@ -64,6 +72,31 @@ func TestABacklogThatGoesWithItsTopic(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+func TestWhichEndABacklogHas(t *testing.T) {
+	type assignment struct{ end, stored int64 }
+	for name, c := range map[string]struct {
+		assignments []assignment
+		lost        bool
+	}{
+		"never started":           {[]assignment{{-1, 0}}, true},
+		"started the second time": {[]assignment{{-1, 0}, {10, 10}}, false},
+		"grown since the start":   {[]assignment{{10, 10}, {20, 15}}, false},
+		"not started again":       {[]assignment{{10, 10}, {-1, 0}}, false},
+		"short both times":        {[]assignment{{10, 5}, {20, 9}}, true},
+	} {
+		past := newPastStreams(&Config{UntilCaughtUp: true})
+		past.noteTopics([]sdk.Topic{{Name: "t", Presence: sdk.TopicThere}})
+		for _, a := range c.assignments {
+			st := &stream{assignment: sdk.Assignment{Stream: part(0)}, target: a.end}
+			st.held.AddHeld(coverage.Interval{Next: a.stored})
+			past.noteDropped(st)
+		}
+		if gone := past.vanished([]sdk.Topic{{Name: "u"}}); len(gone) > 0 != c.lost {
+			t.Errorf("%s: %+v vanished", name, gone)
+		}
 	}
 }
 
