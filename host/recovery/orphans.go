@@ -12,7 +12,7 @@ import (
 // never sent, and holds up nothing, until somebody takes the stream over.
 
 const msgOrphans = "the sink lacks records from before a reset or truncation, and no host will send them. " +
-	"Stop the hosts and run twg recover --sink %s --orphans. If the table has had newer records by then, " +
+	"Unless the reset read them again, stop the hosts and run twg recover --sink %s --orphans. If the table has had newer records by then, " +
 	"that can bring deleted rows back: fill it anew afterwards, unless it has always had remember_deletes"
 
 // warnOfOrphans tells of each such stream once.
