@@ -9,7 +9,7 @@ import (
 )
 
 // A sink that writes several streams at once gains nothing if raw gives them one after
-// the other. So a group has at least that many windows, and they are read in turns.
+// the other. So a group may have that many full windows, and they are read in turns.
 
 // maxTurns is how many turns one replay asks for.
 const maxTurns = 4096
@@ -20,6 +20,17 @@ func (r *Worker) abreast() int {
 		return 1
 	}
 	return max(r.cfg.Abreast, 1)
+}
+
+// goesAbreast reports whether w joins a group of so many windows though there is no room.
+// It does not while other hosts are at work: the sink may be down to one connection, and
+// they would run out of windows, or get ahead into the next topic.
+func (r *Worker) goesAbreast(first, w *sdk.RecoveryWindow, windows int) bool {
+	return windows < r.abreast() && !r.shared && r.mayAlternate(first, w)
+}
+
+func (r *Worker) heldElsewhere(w *sdk.RecoveryWindow) bool {
+	return w.State == sdk.WindowClaimed && !r.free(w) && r.claimed[w.ID] != w.Fence
 }
 
 // mayAlternate keeps a typed sink's topics apart, as their tables may refer to each other.

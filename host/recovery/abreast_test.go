@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -24,26 +25,49 @@ func arrivals(order *[]string) func(*sdk.Span) sdk.OutcomeKind {
 
 func TestFullWindowsReachTheSinkInTurns(t *testing.T) {
 	for name, c := range map[string]struct {
-		sink sdk.Capabilities
-		want string // the first window goes alone
+		files bool // raw is in
+		sink  sdk.Capabilities
+		want  string // the first window goes alone
 	}{
-		"one at a time":    {sdk.Capabilities{}, "t0 t1 t2 t3 t4"},
-		"two":              {sdk.Capabilities{RebuildStreams: 2}, "t0 t1 t2 t1 t2 t3 t4 t3 t4"},
-		"three":            {sdk.Capabilities{RebuildStreams: 3}, "t0 t1 t2 t3 t1 t2 t3 t4"},
-		"tables by topics": {sdk.Capabilities{RebuildStreams: 2, Shapes: []sdk.Shape{sdk.ShapeTable}}, "t0 t1 t2 t3 t4"},
+		"one at a time":    {false, sdk.Capabilities{}, "t0 t1 t2 t3 t4"},
+		"two":              {false, sdk.Capabilities{RebuildStreams: 2}, "t0 t1 t2 t1 t2 t3 t4 t3 t4"},
+		"three":            {false, sdk.Capabilities{RebuildStreams: 3}, "t0 t1 t2 t3 t1 t2 t3 t4"},
+		"raw in files":     {true, sdk.Capabilities{RebuildStreams: 2}, "t0 t1 t2 t3 t4"},
+		"tables by topics": {false, sdk.Capabilities{RebuildStreams: 2, Shapes: []sdk.Shape{sdk.ShapeTable}}, "t0 t1 t2 t3 t4"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			var order []string
 			store := newTable(5, 4096)
 			w, m := newWorker(t, store, arrivals(&order))
 			w.cfg.WindowRows = 4096
-			w.cfg = w.cfg.Between(sdk.Capabilities{Bulk: true}, c.sink)
+			w.cfg = w.cfg.Between(sdk.Capabilities{Bulk: true, HoldsUntilClose: c.files}, c.sink)
 			rebuildAll(t, w)
 			if wantOnce(t, store, 5*4096, m); strings.Join(order, " ") != c.want {
 				t.Errorf("%s: got %v, want %s", name, order, c.want)
 			}
 		})
 	}
+}
+
+func TestFullWindowsGoAloneOnceAnotherHostIsAtWork(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var order []string
+		var rival sync.Once
+		store, note := newTable(6, 4096), arrivals(&order)
+		w, _ := newWorker(t, store, func(s *sdk.Span) sdk.OutcomeKind {
+			if s.Stream.Topic == "t1" {
+				rival.Do(func() {
+					_, _ = store.ClaimWindow(t.Context(), sdk.WindowClaim{Lane: copyLane, Holder: "other", TTL: time.Hour})
+				})
+			}
+			return note(s)
+		})
+		w.cfg.WindowRows, w.cfg.Abreast = 4096, 2
+		_, err := w.Once(t.Context(), nil, Options{WindowRows: 4096})
+		if want := "t0 t1 t2 t1 t2 t4 t5"; err != nil || strings.Join(order, " ") != want {
+			t.Errorf("got %v, want %s: %v", order, want, err)
+		}
+	})
 }
 
 func TestATypedSinkGetsOnlyPartitionsOfOneTopicInTurns(t *testing.T) {

@@ -40,6 +40,9 @@ func (r *Worker) withCompany(ctx context.Context, first *sdk.RecoveryWindow) []s
 }
 
 func (r *Worker) claimCompany(ctx context.Context, first *sdk.RecoveryWindow) ([]sdk.RecoveryWindow, error) {
+	if r.abreast() > 1 && r.records(first)*float64(r.abreast()) > float64(r.cfg.WindowRows) {
+		r.queue = nil // see afresh whether other hosts are at work
+	}
 	queue, err := r.queueBehind(ctx, first)
 	if err != nil {
 		return nil, err
@@ -71,7 +74,7 @@ func (r *Worker) choose(first *sdk.RecoveryWindow, queue []sdk.RecoveryWindow) (
 			}
 			mixed += r.records(w)
 		}
-		if room -= r.records(w); room < 0 && (len(streams) >= r.abreast() || !r.mayAlternate(first, w)) {
+		if room -= r.records(w); room < 0 && !r.goesAbreast(first, w, len(streams)) {
 			break
 		}
 		out, streams[w.Stream] = append(out, w), true
@@ -90,6 +93,7 @@ func (r *Worker) queueBehind(ctx context.Context, first *sdk.RecoveryWindow) (_ 
 	}
 	r.queue, err = r.cfg.Store.Windows(ctx, r.cfg.Lane)
 	slices.SortFunc(r.queue, byTurn)
+	r.shared = slices.ContainsFunc(r.queue, func(w sdk.RecoveryWindow) bool { return w.ID != first.ID && r.heldElsewhere(&w) })
 	at, _ = slices.BinarySearchFunc(r.queue, before, byTurn)
 	return r.queue[at:], err
 }
