@@ -29,8 +29,22 @@ func (r *Worker) goesAbreast(first, w *sdk.RecoveryWindow, windows int) bool {
 	return windows < r.abreast() && !r.shared && r.mayAlternate(first, w)
 }
 
-func (r *Worker) heldElsewhere(w *sdk.RecoveryWindow) bool {
-	return w.State == sdk.WindowClaimed && !r.free(w) && r.claimed[w.ID] != w.Fence
+// needsMoreRoom reports whether windows like w, abreast, exceed a group's usual size.
+func (r *Worker) needsMoreRoom(w *sdk.RecoveryWindow) bool {
+	return r.abreast() > 1 && r.records(w)*float64(r.abreast()) > float64(r.cfg.WindowRows)
+}
+
+// othersAtWork reports whether another host holds a window, or has taken one since the
+// last listing. Hosts that keep pace with each other are between two windows at the same time.
+func (r *Worker) othersAtWork(first *sdk.RecoveryWindow, now []sdk.RecoveryWindow) bool {
+	there := map[uint64]bool{}
+	for _, w := range now {
+		if w.State == sdk.WindowClaimed && w.ID != first.ID && !r.free(&w) && r.claimed[w.ID] != w.Fence {
+			return true
+		}
+		there[w.ID] = true
+	}
+	return slices.ContainsFunc(r.queue, func(w sdk.RecoveryWindow) bool { return w.State == sdk.WindowOpen && !there[w.ID] })
 }
 
 // mayAlternate keeps a typed sink's topics apart, as their tables may refer to each other.

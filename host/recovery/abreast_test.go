@@ -49,25 +49,43 @@ func TestFullWindowsReachTheSinkInTurns(t *testing.T) {
 	}
 }
 
-func TestFullWindowsGoAloneOnceAnotherHostIsAtWork(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		var order []string
-		var rival sync.Once
-		store, note := newTable(6, 4096), arrivals(&order)
-		w, _ := newWorker(t, store, func(s *sdk.Span) sdk.OutcomeKind {
-			if s.Stream.Topic == "t1" {
-				rival.Do(func() {
-					_, _ = store.ClaimWindow(t.Context(), sdk.WindowClaim{Lane: copyLane, Holder: "other", TTL: time.Hour})
-				})
+func TestFullWindowsGoAloneWhileAnotherHostIsAtWork(t *testing.T) {
+	for name, c := range map[string]struct {
+		during    string // this host's stream
+		completes bool
+		want      string
+	}{
+		"it holds one":             {"t1", false, "t0 t1 t2 t1 t2 t4 t5"},
+		"it has just finished one": {"t0", true, "t0 t2 t3 t4 t3 t4 t5"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			var order []string
+			store, note := newTable(6, 4096), arrivals(&order)
+			rival := sync.OnceFunc(func() { takeWindow(t, store, c.completes) })
+			w, _ := newWorker(t, store, func(s *sdk.Span) sdk.OutcomeKind {
+				if s.Stream.Topic == c.during {
+					rival()
+				}
+				return note(s)
+			})
+			w.cfg.WindowRows, w.cfg.Abreast = 4096, 2
+			if _, err := w.Once(t.Context(), nil, Options{WindowRows: 4096}); err != nil || strings.Join(order, " ") != c.want {
+				t.Errorf("%s: got %v, want %s: %v", name, order, c.want, err)
 			}
-			return note(s)
 		})
-		w.cfg.WindowRows, w.cfg.Abreast = 4096, 2
-		_, err := w.Once(t.Context(), nil, Options{WindowRows: 4096})
-		if want := "t0 t1 t2 t1 t2 t4 t5"; err != nil || strings.Join(order, " ") != want {
-			t.Errorf("got %v, want %s: %v", order, want, err)
-		}
-	})
+	}
+}
+
+// takeWindow is another host.
+func takeWindow(t *testing.T, store *table, completes bool) {
+	w, err := store.ClaimWindow(t.Context(), sdk.WindowClaim{Lane: copyLane, Holder: "other", TTL: time.Hour})
+	if err == nil && completes {
+		store.hold(copyLane, w.Stream, extent(w))
+		err = store.CompleteWindow(t.Context(), sdk.WindowCompletion{ID: w.ID, Fence: w.Fence, Done: []coverage.Interval{extent(w)}})
+	}
+	if err != nil {
+		t.Error(err)
+	}
 }
 
 func TestATypedSinkGetsOnlyPartitionsOfOneTopicInTurns(t *testing.T) {

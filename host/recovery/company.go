@@ -29,6 +29,9 @@ func (r *Worker) groupSize(w *sdk.RecoveryWindow) int {
 // after a claim that went well: during an outage, every group would fail.
 func (r *Worker) withCompany(ctx context.Context, first *sdk.RecoveryWindow) []sdk.RecoveryWindow {
 	alone := []sdk.RecoveryWindow{*first}
+	if !r.steady && r.needsMoreRoom(first) {
+		_ = r.list(ctx, first) // only for the next claim to compare with
+	}
 	if r.cfg.Bulk == nil || !r.steady || r.groupSize(first) == 1 || r.roomBeside(first) <= 0 && r.abreast() == 1 {
 		return alone
 	}
@@ -40,9 +43,6 @@ func (r *Worker) withCompany(ctx context.Context, first *sdk.RecoveryWindow) []s
 }
 
 func (r *Worker) claimCompany(ctx context.Context, first *sdk.RecoveryWindow) ([]sdk.RecoveryWindow, error) {
-	if r.abreast() > 1 && r.records(first)*float64(r.abreast()) > float64(r.cfg.WindowRows) {
-		r.queue = nil // see afresh whether other hosts are at work
-	}
 	queue, err := r.queueBehind(ctx, first)
 	if err != nil {
 		return nil, err
@@ -83,19 +83,24 @@ func (r *Worker) choose(first *sdk.RecoveryWindow, queue []sdk.RecoveryWindow) (
 }
 
 // queueBehind returns the windows that the store would offer after first. They are
-// listed again only if first is new to the list: a claim names the version of its lease,
+// listed again only if first is large or new to the list: a claim names the version of its lease,
 // so one that is out of date just fails.
 func (r *Worker) queueBehind(ctx context.Context, first *sdk.RecoveryWindow) (_ []sdk.RecoveryWindow, err error) {
 	before := sdk.RecoveryWindow{ID: first.ID, Fence: first.Fence - 1}
 	at, listed := slices.BinarySearchFunc(r.queue, before, byTurn)
-	if listed && r.free(&r.queue[at]) {
+	if listed && r.free(&r.queue[at]) && !r.needsMoreRoom(first) {
 		return r.queue[at+1:], nil
 	}
-	r.queue, err = r.cfg.Store.Windows(ctx, r.cfg.Lane)
-	slices.SortFunc(r.queue, byTurn)
-	r.shared = slices.ContainsFunc(r.queue, func(w sdk.RecoveryWindow) bool { return w.ID != first.ID && r.heldElsewhere(&w) })
+	err = r.list(ctx, first)
 	at, _ = slices.BinarySearchFunc(r.queue, before, byTurn)
 	return r.queue[at:], err
+}
+
+func (r *Worker) list(ctx context.Context, first *sdk.RecoveryWindow) error {
+	now, err := r.cfg.Store.Windows(ctx, r.cfg.Lane)
+	slices.SortFunc(now, byTurn)
+	r.queue, r.shared = now, r.othersAtWork(first, now)
+	return err
 }
 
 func byTurn(a, b sdk.RecoveryWindow) int {

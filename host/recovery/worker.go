@@ -35,7 +35,7 @@ type Worker struct {
 	smaller  map[uint64]int
 	steady   bool                 // the latest claim finished its windows
 	queue    []sdk.RecoveryWindow // the lane's windows in the order of their turns, as last listed
-	shared   bool                 // another host held one of them
+	shared   bool                 // other hosts were at work then
 	heldUp   map[sdk.Stream]bool  // by their predecessors, at the last planning
 	orphans  map[sdk.Stream]bool  // that were warned of
 	surveyed bool                 // neverBegun has looked
