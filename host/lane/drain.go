@@ -38,7 +38,7 @@ func (l *Lane) shedUnsent() {
 			return false
 		}
 		l.shed(p.rows)
-		clear(p.open)
+		p.closeSpans()
 		return l.freeIfDone(p)
 	})
 }
@@ -81,11 +81,11 @@ func (l *Lane) discard() {
 	}
 	for _, p := range l.queue {
 		for i, r := range p.rows {
-			if p.open[i] {
+			if p.spans[i].open {
 				l.stat.Unanswered += int64(r.To - r.From)
 			}
 		}
-		clear(p.open)
+		p.closeSpans()
 		l.freeIfDone(p)
 	}
 	l.queue = nil

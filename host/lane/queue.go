@@ -15,9 +15,8 @@ type piece struct {
 	batch         *sdk.Batch
 	weight        int64
 	rows          []sdk.RowRange // per span
-	open          []bool         // per span: not finished
-	awaited       []bool         // per span: in flight in this session
-	stale         []bool         // per span: its run was dropped, so it is not resent
+	spans         []span
+	awaited       []bool // per span: in flight in this session
 	attempts      int
 	reason        string // of the sink's latest refusal
 	sessionsEnded int    // sessions that died with this as the oldest unanswered piece
@@ -46,7 +45,9 @@ func (l *Lane) Offer(b *sdk.Batch, rows []sdk.RowRange) {
 	}
 	l.lastPiece++
 	l.bytes += weight
-	l.queue = append(l.queue, &piece{id: l.lastPiece, batch: b, weight: weight, rows: rows, open: slices.Repeat([]bool{true}, len(b.Spans)), stale: make([]bool, len(b.Spans))})
+	p := &piece{id: l.lastPiece, batch: b, weight: weight, rows: rows}
+	l.track(p)
+	l.queue = append(l.queue, p)
 	wake(l.wakeWriter)
 }
 
@@ -71,10 +72,8 @@ func (l *Lane) noticeShed() {
 // dropQueued removes the spans of dropped runs from the queue. l.mu must be held.
 func (l *Lane) dropQueued() {
 	l.queue = slices.DeleteFunc(l.queue, func(p *piece) bool {
-		for i, sp := range p.batch.Spans {
-			if p.stale[i] || l.stream(sp.Stream).dropped {
-				p.open[i] = false
-			}
+		for i, s := range p.spans {
+			p.spans[i].open = s.open && !s.stale
 		}
 		return l.freeIfDone(p)
 	})
@@ -83,7 +82,7 @@ func (l *Lane) dropQueued() {
 // freeIfDone releases p if it has no open spans, and reports whether that is so.
 // l.mu must be held.
 func (l *Lane) freeIfDone(p *piece) bool {
-	if slices.Contains(p.open, true) {
+	if slices.ContainsFunc(p.spans, isOpen) {
 		return false
 	}
 	if !p.freed {
@@ -101,13 +100,13 @@ func (l *Lane) freeIfDone(p *piece) bool {
 func (l *Lane) giveUp(p *piece, why string, attrs ...any) {
 	var spans []string
 	for i, s := range p.batch.Spans {
-		if p.open[i] {
+		if p.spans[i].open {
 			spans = append(spans, fmt.Sprintf("%s [%d,%d)", s.Stream, s.From, s.Next))
 			l.stat.GivenUp += int64(p.rows[i].To - p.rows[i].From)
 		}
 	}
 	l.log.Warn(why+"; recovery will send it", append(attrs, "positions", strings.Join(spans, ", "))...)
-	clear(p.open)
+	p.closeSpans()
 	l.freeIfDone(p)
 	wake(l.wakeRecorder)
 }

@@ -72,7 +72,7 @@ func (l *Lane) applyOutcome(ses *session, p *piece, i int, o *sdk.Outcome, seq u
 		p.reason = o.Reason
 		return
 	}
-	p.open[i] = false
+	p.spans[i].open = false
 	wake(l.wakeRecorder)
 }
 
@@ -109,7 +109,7 @@ func (l *Lane) noteDelivered(ses *session, seq uint64, o *sdk.Outcome, rows int6
 		st.held = append(st.held, held...)
 		ses.madeDurable = true
 	case len(held) > 0:
-		ses.written = append(ses.written, writtenSpan{seq, o.Stream, held, max(rows-n, 0)})
+		ses.written = append(ses.written, writtenSpan{seq, st, held, max(rows-n, 0)})
 		wake(l.wakeFlusher)
 	}
 	return n

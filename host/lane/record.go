@@ -87,16 +87,13 @@ func (l *Lane) takeUnrecorded() []sdk.CoverageRecord {
 	if l.closed {
 		return nil
 	}
-	lowest := l.lowestOpenByStream()
+	unflushed := l.lowestUnflushed()
 	var recs []sdk.CoverageRecord
 	for s, st := range l.streams {
-		floor := st.frontier
-		open, busy := lowest[s]
-		if busy {
-			floor = min(floor, open)
-		}
+		open := st.lowestOpen(unflushed)
+		floor := min(st.frontier, open)
 		if floor <= st.storedFloor && len(st.held) == 0 && len(st.aside) == 0 {
-			if !busy && !st.running {
+			if open == none && !st.running {
 				delete(l.streams, s)
 			}
 			continue

@@ -2,7 +2,6 @@ package lane
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/twg-io/twg/internal/faultpoint"
@@ -32,7 +31,7 @@ func (l *Lane) pop(ses *session) *sdk.Batch {
 	ses.sent[ses.seq] = p
 	ses.isolating = p.id <= l.isolateUpTo
 	p.sent = true
-	p.awaited = slices.Clone(p.open)
+	p.await()
 	if coverAtSend {
 		for _, s := range p.batch.Spans {
 			st := l.stream(s.Stream)
@@ -65,7 +64,7 @@ func (l *Lane) Upcoming(most int) (spans []sdk.Span) {
 func (p *piece) compose(seq uint64) *sdk.Batch {
 	b := &sdk.Batch{Seq: seq, Frame: p.batch.Frame, IDs: p.batch.IDs, Rows: []sdk.RowRange{}}
 	for i, s := range p.batch.Spans {
-		if !p.open[i] {
+		if !p.spans[i].open {
 			continue
 		}
 		b.Spans = append(b.Spans, s)

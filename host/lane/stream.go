@@ -1,8 +1,6 @@
 package lane
 
 import (
-	"maps"
-
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
 )
@@ -14,6 +12,7 @@ type stream struct {
 	frontier, storedFloor int64
 	// held and aside have been answered but not yet recorded.
 	held, aside []coverage.Interval
+	spans       []*span // those that are open, and some that no longer are
 	dropped     bool
 	// running is set between Begin and Drop or Shelve. Other streams are forgotten once
 	// all about them is recorded.
@@ -74,76 +73,36 @@ func (l *Lane) Shelve(streams ...sdk.Stream) {
 }
 
 // Drop ends the runs of streams. Queued spans are discarded; receipts for those in
-// flight still count. Each call goes through the whole buffer.
+// flight still count.
 func (l *Lane) Drop(streams ...sdk.Stream) {
 	if len(streams) == 0 {
 		return
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	buffered := 0
 	for _, s := range streams {
-		st := l.stream(s)
-		st.dropped, st.running = true, false
+		buffered += l.stream(s).drop()
 	}
-	l.markStale()
-	l.dropQueued()
+	if buffered > 0 {
+		l.dropQueued()
+	}
 	// Spans in flight may still be written, so the floor stays below them even if their
 	// session dies.
-	for s, open := range l.lowestOpenByStream() {
-		if st := l.stream(s); st.dropped {
-			st.frontier = min(st.frontier, open)
-		}
+	unflushed := l.lowestUnflushed()
+	for _, s := range streams {
+		st := l.stream(s)
+		st.frontier = min(st.frontier, st.lowestOpen(unflushed))
 	}
 	wake(l.wakeRecorder)
 }
 
-// markStale keeps the buffered spans of dropped streams from being resent. A new run may
-// begin before they are requeued, and by then they belong to recovery. l.mu must be held.
-func (l *Lane) markStale() {
-	mark := func(p *piece) {
-		for i, sp := range p.batch.Spans {
-			p.stale[i] = p.stale[i] || l.stream(sp.Stream).dropped
-		}
+// drop keeps the open spans from being resent, and counts them. A new run may begin
+// before they are requeued, and by then they belong to recovery.
+func (st *stream) drop() int {
+	st.dropped, st.running = true, false
+	for _, s := range st.openSpans() {
+		s.stale = true
 	}
-	for _, p := range l.queue {
-		mark(p)
-	}
-	for p := range l.retrying {
-		mark(p)
-	}
-	if l.ses != nil {
-		for _, p := range l.ses.sent {
-			mark(p)
-		}
-	}
-}
-
-// lowestOpenByStream returns the first open position of each stream that has one.
-// l.mu must be held.
-func (l *Lane) lowestOpenByStream() map[sdk.Stream]int64 {
-	out := map[sdk.Stream]int64{}
-	see := func(p *piece) {
-		for i, s := range p.batch.Spans {
-			if at, ok := out[s.Stream]; p.open[i] && (!ok || s.From < at) {
-				out[s.Stream] = s.From
-			}
-		}
-	}
-	for _, p := range l.queue {
-		see(p)
-	}
-	for p := range l.retrying {
-		see(p)
-	}
-	if l.ses != nil {
-		for p := range maps.Values(l.ses.sent) {
-			see(p)
-		}
-		for _, w := range l.ses.written { // a Flush may still confirm it, so keep recovery away
-			if at, ok := out[w.stream]; !ok || w.held[0].From < at {
-				out[w.stream] = w.held[0].From
-			}
-		}
-	}
-	return out
+	return len(st.spans)
 }

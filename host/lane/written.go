@@ -3,7 +3,6 @@ package lane
 import (
 	"slices"
 
-	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
 )
 
@@ -17,7 +16,7 @@ type written []writtenSpan
 
 type writtenSpan struct {
 	seq    uint64
-	stream sdk.Stream
+	stream *stream
 	held   []coverage.Interval
 	rows   int64
 }
@@ -52,8 +51,7 @@ func (l *Lane) handleFlushed(ses *session, seq uint64) {
 		return // the session is over; recovery resends its unflushed writes
 	}
 	for _, s := range ses.written.take(seq) {
-		st := l.stream(s.stream)
-		st.held = append(st.held, s.held...)
+		s.stream.held = append(s.stream.held, s.held...)
 		ses.madeDurable = true
 	}
 	wake(l.wakeRecorder)
