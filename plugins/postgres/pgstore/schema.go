@@ -16,12 +16,17 @@ const layout = 3
 type tables struct {
 	schema, layout, targets, streams, coverage, cursors, backends string // of layout 2
 	floors, windows                                               string // of layout 3
+
+	names *strings.Replacer
 }
 
 func newTables(schema string) tables {
 	in := func(table string) string { return pgx.Identifier{schema, table}.Sanitize() }
-	return tables{pgx.Identifier{schema}.Sanitize(), in("layout"), in("targets"), in("streams"), in("coverage"), in("cursors"), in("backends"),
-		in("floors"), in("windows")}
+	t := tables{schema: pgx.Identifier{schema}.Sanitize(), layout: in("layout"), targets: in("targets"), streams: in("streams"), coverage: in("coverage"),
+		cursors: in("cursors"), backends: in("backends"), floors: in("floors"), windows: in("windows")}
+	t.names = strings.NewReplacer("{layout}", t.layout, "{targets}", t.targets, "{streams}", t.streams,
+		"{coverage}", t.coverage, "{cursors}", t.cursors, "{backends}", t.backends, "{floors}", t.floors, "{windows}", t.windows)
+	return t
 }
 
 // The tables of layout 2, which makeThree turns into those of layout 3. Rows of
@@ -111,10 +116,7 @@ alter table {layout} replica identity full;
 update {layout} set version = 3 where version < 3;
 `
 
-func (t tables) expand(sql string) string {
-	return strings.NewReplacer("{layout}", t.layout, "{targets}", t.targets, "{streams}", t.streams,
-		"{coverage}", t.coverage, "{cursors}", t.cursors, "{backends}", t.backends, "{floors}", t.floors, "{windows}", t.windows).Replace(sql)
-}
+func (t tables) expand(sql string) string { return t.names.Replace(sql) }
 
 // Expand puts the store's quoted names in place of {targets}, {streams} and so on.
 func (st *Store) Expand(sql string) string { return st.t.expand(sql) }
