@@ -19,7 +19,7 @@ func laneLine(s pipeline.SecondaryStatus) string {
 	if live := s.Live; live.Follows {
 		parts = append(parts, "follows raw")
 	} else if live.Name != "" {
-		if !live.Open {
+		if !live.Open && !live.Closed { // a long rebuild outlasts the lane
 			parts = append(parts, "no session")
 		}
 		parts = append(parts, grouped(live.Delivered)+" live")

@@ -41,6 +41,10 @@ func TestProgressOfSecondaries(t *testing.T) {
 	if want := "; lake: 1,200 live, 30 shed, 2 given up, 2 set aside, 1,000 positions rebuilt, 20 to rebuild, 4 LOST; copy: no session, 0 live"; !strings.HasSuffix(got, want) {
 		t.Errorf("got  %s\nwant ...%s", got, want)
 	}
+	s.Secondaries[1].Live.Closed = true
+	if got := laneLine(s.Secondaries[1]); got != "copy: 0 live" {
+		t.Errorf("a lane that has ended in good health: %s", got)
+	}
 	s.Secondaries[0].Live, s.Secondaries[1].Live = lane.Status{}, lane.Status{}
 	s.Secondaries[0].Backlog.Live = 7
 	got = progressLine("p", s, &mark{}, time.Unix(1000, 0), false)

@@ -136,8 +136,12 @@ func (c drainCase) play(t *testing.T) {
 		t.Errorf("Drain took %v of %v", took, drainLimit)
 	}
 	c.judge(t, l, store)
+	open := l.Status().Open
 	cancel()
 	<-done
+	if s := l.Status(); s.Open || s.Closed != open {
+		t.Errorf("open: %v, and at its end %+v", open, s)
+	}
 	if got, want := l.Status().Unanswered, 30-c.held-10*c.sheds; got != want {
 		t.Errorf("%d rows are unanswered when the lane has ended, want %d", got, want)
 	}

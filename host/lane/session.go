@@ -92,7 +92,7 @@ func (l *Lane) closeWriter(ctx context.Context, w sdk.Writer) {
 func (l *Lane) sessionEnded(ses *session, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.stat.Err = err
+	l.stat.Err, l.stat.Closed = err, ses != nil && errors.Is(err, context.Canceled) && l.draining
 	if l.stat.Failing.IsZero() || ses != nil && l.wasHealthy(ses) {
 		l.stat.Failing = time.Now()
 	}

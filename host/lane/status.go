@@ -8,6 +8,7 @@ type Status struct {
 	Follows   bool  // as in Config
 	Buffered  int64 // bytes
 	Open      bool  // whether a session is open
+	Closed    bool  // the lane has ended, and closed a session that was open
 	Delivered int64 // rows that the sink answered
 	Unflushed int64 // positions that it has and may lose: not coverage yet
 	Sheds     int64 // batches that found no room
