@@ -14,6 +14,7 @@ import (
 	"github.com/twg-io/twg/plugins/postgres/pgstore"
 	"github.com/twg-io/twg/plugins/postgres/rawread"
 	"github.com/twg-io/twg/plugins/postgres/rawtable"
+	"github.com/twg-io/twg/plugins/postgres/verdict"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -55,7 +56,9 @@ func (s *Sink) ReplayWindows(ctx context.Context, ws []sdk.Window, f func(*sdk.B
 		return nil, errTyped
 	}
 	if o := s.spare.take(); o != nil {
-		if read, err := s.replayOn(ctx, cfg, o, ws, f); !errors.Is(err, pgstore.ErrReplaced) {
+		begun := false
+		read, err := s.replayOn(ctx, cfg, o, ws, func(b *sdk.Batch) error { begun = true; return f(b) })
+		if err == nil || begun || ctx.Err() != nil || !isOutdated(err) {
 			return read, err
 		}
 	}
@@ -64,6 +67,11 @@ func (s *Sink) ReplayWindows(ctx context.Context, ws []sdk.Window, f func(*sdk.B
 		return nil, err
 	}
 	return s.replayOn(ctx, cfg, o, ws, f)
+}
+
+// isOutdated reports whether a connection may only have outlived its server or its table.
+func isOutdated(err error) bool {
+	return errors.Is(err, pgstore.ErrReplaced) || verdict.Of(err) == verdict.Lost && sdk.KindOf(err) == sdk.KindRetryable
 }
 
 // replayOn leaves o as the spare, or closes it.

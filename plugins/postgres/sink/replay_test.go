@@ -66,6 +66,22 @@ func TestReplayOfOneOfTwoStreamsWithOnePrefix(t *testing.T) {
 	}
 }
 
+func TestAReplayOutlivesTheConnectionOfTheOneBefore(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, shared)
+	s := r.sink()
+	e := r.acquire(s, "one", streamA)[0]
+	r.open(s).fill(streamA, e, 10, 1)
+	r.replay(s, streamA, 0, 5)
+	pid := s.spare.conn.conn.PgConn().PID()
+	eventually(t, "the spare's backend to end", func() bool {
+		return r.number(fmt.Sprint("select count(pg_terminate_backend(pid)) from pg_stat_activity where pid = ", pid)) == 0
+	})
+	if got := r.replay(s, streamA, 5, 10); got.read != "[5,10)" || len(got.recs) != 5 {
+		t.Errorf("read %s, %d records", got.read, len(got.recs))
+	}
+}
+
 func TestWindowsAreReplayedInTheOrderAskedFor(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, shared)
