@@ -45,6 +45,34 @@ func (c *config) family(topic string) string {
 	return topic
 }
 
+// openSeveral opens n connections or none. The first tries the tables for all. A rebuild shares
+// its server with a live session that has n too, so at a full one it makes do with fewer.
+func (c *config) openSeveral(ctx context.Context, n int, rebuilds bool) (conns []*opened, _ error) {
+	open, further := c.openToWrite, c
+	if rebuilds {
+		further = c.whenFull(func() bool { return true })
+	}
+	for ; len(conns) < n; open = further.open {
+		o, err := open(ctx)
+		if errors.Is(err, pgdial.ErrGivenUp) {
+			slog.Info("rebuilding with fewer connections", "reason", err)
+			return keep(conns, max(len(conns)-1, 1)), nil // one is left to the store
+		} else if err != nil {
+			return keep(conns, 0), err
+		}
+		conns = append(conns, o)
+	}
+	return conns, nil
+}
+
+// keep closes all but the first n.
+func keep(conns []*opened, n int) []*opened {
+	for _, o := range conns[n:] {
+		pgdial.Discard(o.conn)
+	}
+	return conns[:n]
+}
+
 // openExtra makes one attempt at a connection that the sink can do without.
 func (c *config) openExtra(ctx context.Context) *opened {
 	ctx, cancel := context.WithTimeout(ctx, c.set.ConnectTimeout)

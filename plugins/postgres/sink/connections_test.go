@@ -83,6 +83,28 @@ func TestASecondaryAddsConnectionsOnlyWhileItIsRebuilt(t *testing.T) {
 	}
 }
 
+func TestARebuildMakesDoWithTheConnectionsThatAreLeft(t *testing.T) {
+	for limit, want := range map[string]int64{"5": 4, "3": 2, "1": 1} {
+		r := newRig(t, shared)
+		plain, role := r.newRole()
+		plain.set, plain.role, plain.rebuilds = `,"connections":4`, sdk.RoleSecondary, true
+		r.exec("alter database "+r.connect().Config().Database+" owner to "+role, "alter role "+role+" connection limit "+limit)
+		s := plain.sink()
+		ses := plain.open(s)
+		r.exec("alter table raw add backend integer default pg_backend_pid()")
+		for p := range int32(4) {
+			ses.deliver(batchOf(t, piece{sdk.Stream{Topic: "t", Partition: p}, sdk.Epoch{}, 0, 5, nil}))
+		}
+		if got := r.number("select count(distinct backend) from raw"); got != want || r.rows() != 20 {
+			t.Errorf("with a limit of %s, %d connections wrote %d rows; want %d and 20", limit, got, r.rows(), want)
+		}
+		if want > 1 {
+			_, err := s.Held(t.Context(), []sdk.Stream{streamA})
+			r.fatal(err)
+		}
+	}
+}
+
 func TestStreamsWhoseRowsMayReplaceEachOtherShareAConnection(t *testing.T) {
 	defer func(before int) { cores = before }(cores)
 	cores = 4

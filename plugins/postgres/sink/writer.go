@@ -37,25 +37,16 @@ func newWriter(ctx context.Context, cfg *config, ses sdk.Session) (*writer, erro
 	return w, nil
 }
 
-// connect opens n lanes or none. The first tries the tables for all.
+// connect opens the lanes that a session begins with.
 func (w *writer) connect(ctx context.Context, cfg *config, n int) (workers []sinkkit.Worker, _ error) {
-	var lanes []*lane
-	bounded := cfg.within(w.Session().Limits.ConnectWithin)
-	open := bounded.openToWrite
-	for i := range n {
-		o, err := open(ctx)
-		if err != nil {
-			for _, l := range lanes {
-				l.discard()
-			}
-			return nil, err
-		}
+	conns, err := cfg.within(w.Session().Limits.ConnectWithin).openSeveral(ctx, n, w.Session().Rebuilds)
+	for i, o := range conns {
 		l := newLane(w, cfg, o, cfg.troubles.write[i])
-		lanes, workers = append(lanes, l), append(workers, l.run)
-		open = bounded.open
+		if workers = append(workers, l.run); i == 0 {
+			w.loan = l.loan
+		}
 	}
-	w.loan = lanes[0].loan
-	return workers, nil
+	return workers, err
 }
 
 // hire returns the function that opens the lanes after the first.
