@@ -88,7 +88,7 @@ func (f *storeFile) checkSecondaries(ctx context.Context, p *checkedPipeline, st
 		}
 		check := recovery.Checker(store, s.Name, sink, s.plugin.caps, func(text string) { f.log.Error("ALARM: " + text) })
 		limited, cancel := f.limited(ctx)
-		err = check(limited)
+		_, err = check(limited)
 		cancel()
 		switch {
 		case err == nil:

@@ -23,11 +23,12 @@ func newRecoverer(p recoverParts) recoverer { return workerRecoverer{p} }
 // Recover implements recoverer. A second signal ends the process, so a graceful
 // stop needs no time limit of its own.
 func (r workerRecoverer) Recover(ctx context.Context, req recoverRequest, progress func(recoverResult)) (recoverResult, error) {
+	stop := make(chan struct{})
+	defer context.AfterFunc(ctx, func() { close(stop) })()
+	worker := r.worker(stop)
 	// The sink is asked what it holds before anybody says that it has everything.
-	if check := recovery.Checker(r.store, r.lane, r.sink, r.caps, r.alarm); check != nil {
-		if err := check(ctx); err != nil {
-			return recoverResult{}, err
-		}
+	if err := worker.CheckIfDue(ctx); err != nil {
+		return recoverResult{}, err
 	}
 	s, err := r.standing(ctx, req)
 	if err != nil || len(s.streams) == 0 {
@@ -38,10 +39,8 @@ func (r workerRecoverer) Recover(ctx context.Context, req recoverRequest, progre
 			return recoverResult{}, err
 		}
 	}
-	stop := make(chan struct{})
-	defer context.AfterFunc(ctx, func() { close(stop) })()
 	work := context.WithoutCancel(ctx)
-	job := &recovering{workerRecoverer: r, request: req, streams: s.streams, stop: stop, worker: r.worker(stop)}
+	job := &recovering{workerRecoverer: r, request: req, streams: s.streams, stop: stop, worker: worker}
 	shown, end := context.WithCancel(work)
 	var wg sync.WaitGroup
 	wg.Go(func() { job.report(shown, progress) })
@@ -69,7 +68,7 @@ func (r workerRecoverer) worker(stop <-chan struct{}) *recovery.Worker {
 		InOrder: recovery.InOrder(r.sink, r.caps), Predecessors: offsetstore.Predecessors, Blocked: r.tables.Blocked,
 		WindowRows: c.WindowRows, WindowDuration: c.WindowDuration, LeaseTTL: c.LeaseTTL, Budget: c.Budget, Interval: c.Interval,
 		Attempts: r.tables.Attempts(r.attempts), Stop: stop, Logger: r.log,
-		Alarm: r.alarm,
+		Check: recovery.Checker(r.store, r.lane, r.sink, r.caps, r.alarm), Alarm: r.alarm,
 	}.Between(r.rawCaps, r.caps))
 }
 
@@ -171,7 +170,7 @@ func (j *recovering) waits(now time.Time) []wait {
 }
 
 // done reports whether nothing of the request is left to recovery: neither a
-// hole below the live floor nor a window that is not complete.
+// hole below the live floor nor a window that is not complete, and the sink agrees.
 func (j *recovering) done(ctx context.Context) (bool, error) {
 	s, err := j.standing(ctx, j.request)
 	if err != nil {
@@ -182,8 +181,10 @@ func (j *recovering) done(ctx context.Context) (bool, error) {
 			return false, nil
 		}
 	}
-	r := j.tally(s)
-	return r.Left == r.Live && j.worker.Retrying() == 0, nil
+	if r := j.tally(s); r.Left != r.Live || j.worker.Retrying() > 0 {
+		return false, nil
+	}
+	return j.worker.Confirm(ctx)
 }
 
 // tally counts what is missing of the request.

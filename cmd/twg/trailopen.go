@@ -73,7 +73,8 @@ func (t *openTrail) check(ctx context.Context, draft sdk.RecoveryStore, s checke
 	ctx, cancel := t.file.limited(ctx)
 	defer cancel()
 	if check := recovery.Checker(draft, s.Name, sink, s.plugin.caps, func(string) {}); check != nil {
-		return check(ctx)
+		_, err := check(ctx)
+		return err
 	}
 	return nil
 }

@@ -14,10 +14,17 @@ func (sec *secondaries) laneCheck(s Secondary) func(context.Context) error {
 	if sec.workerChecks(s) {
 		return nil
 	}
-	return sec.lossCheck(s, s.Sink)
+	check := sec.lossCheck(s, s.Sink)
+	if check == nil {
+		return nil
+	}
+	return func(ctx context.Context) error {
+		_, err := check(ctx)
+		return err
+	}
 }
 
-func (sec *secondaries) workerCheck(s Secondary) func(context.Context) error {
+func (sec *secondaries) workerCheck(s Secondary) recovery.Check {
 	if !sec.workerChecks(s) {
 		return nil
 	}
@@ -31,22 +38,22 @@ func (sec *secondaries) workerChecks(s Secondary) bool {
 
 // lossCheck returns the recovery.Checker for one of a secondary's processes, or nil
 // if there is no coverage to compare. It keeps it for startRechecks.
-func (sec *secondaries) lossCheck(s Secondary, sink sdk.Sink) func(context.Context) error {
+func (sec *secondaries) lossCheck(s Secondary, sink sdk.Sink) recovery.Check {
 	if check := recovery.Checker(sec.store.(sdk.RecoveryStore), s.Name, sink, s.Caps, sec.postAlarm); check != nil {
 		sec.checks[s.Name] = oneAtATime(check)
 	}
 	return sec.checks[s.Name]
 }
 
-func oneAtATime(check func(context.Context) error) func(context.Context) error {
+func oneAtATime(check recovery.Check) recovery.Check {
 	turn := make(chan struct{}, 1)
-	return func(ctx context.Context) error {
+	return func(ctx context.Context) (int64, error) {
 		select {
 		case turn <- struct{}{}:
 			defer func() { <-turn }()
 			return check(ctx)
 		case <-ctx.Done():
-			return context.Cause(ctx)
+			return 0, context.Cause(ctx)
 		}
 	}
 }

@@ -24,14 +24,14 @@ func (sec *secondaries) startRechecks(ctx context.Context) {
 	}
 }
 
-func (sec *secondaries) recheckWhileIdle(ctx context.Context, i int, check func(context.Context) error) {
+func (sec *secondaries) recheckWhileIdle(ctx context.Context, i int, check recovery.Check) {
 	var pace recheckPace
 	for pause(ctx, firstIdleCheck) {
 		if !pace.tick(sec.delivered(i)) {
 			continue
 		}
 		began := time.Now()
-		err := check(ctx)
+		_, err := check(ctx)
 		if err != nil { // routine where idle connections are closed; the regular check warns
 			sec.log.Debug("check what the secondary holds", "sink", sec.cfg.Secondaries[i].Name, "error", err)
 		}

@@ -17,7 +17,7 @@ type secondaries struct {
 	*env
 	lanes        []meteredLane // one per Config.Secondaries, or none
 	workers      []laneWorker
-	checks       map[string]func(context.Context) error // for loss, by name
+	checks       map[string]recovery.Check // for loss, by name
 	throttle     throttle
 	stopRecovery chan struct{}
 }
@@ -33,7 +33,7 @@ type laneWorker struct {
 }
 
 func newSecondaries(e *env) *secondaries {
-	return &secondaries{env: e, checks: map[string]func(context.Context) error{}, stopRecovery: make(chan struct{})}
+	return &secondaries{env: e, checks: map[string]recovery.Check{}, stopRecovery: make(chan struct{})}
 }
 
 // start runs the lanes and workers until ctx ends.

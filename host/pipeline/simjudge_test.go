@@ -254,7 +254,7 @@ func (s *sim) command(l *simLane, retry bool) {
 	for range 5 {
 		if s.bug != "unchecked" {
 			check := recovery.Checker(store, l.name, simSecondary{h, l, "command"}, sdk.Capabilities{OwnCoverage: true}, func(string) {})
-			if err := check(ctx); err != nil {
+			if _, err := check(ctx); err != nil {
 				continue
 			}
 		}

@@ -115,7 +115,7 @@ func TestAllWithoutTheRightToClaim(t *testing.T) {
 			store := newTable(1, 100)
 			store.hold(copyLane, store.streams[0], coverage.Interval{Next: c.held})
 			w, _ := newWorker(t, store, func(*sdk.Span) sdk.OutcomeKind { return sdk.Durable })
-			w.cfg.Store, w.cfg.Check = unclaimable{store, c.claim}, func(context.Context) error { return c.check }
+			w.cfg.Store, w.cfg.Check = unclaimable{store, c.claim}, func(context.Context) (int64, error) { return 0, c.check }
 			if _, err := w.All(t.Context()); !errors.Is(err, c.want) {
 				t.Errorf("%s: %v, want %v", name, err, c.want)
 			}
@@ -139,4 +139,28 @@ func TestARefusedClaimCountsOnceTheOtherHostFallsBehind(t *testing.T) {
 			<-time.After(w.cfg.LeaseTTL / 2)
 		}
 	})
+}
+
+func TestAllChecksTheSinkAgainAfterItsWork(t *testing.T) {
+	away := errors.New("the connection is gone")
+	for name, c := range map[string]struct {
+		held    int64
+		answers []error // of the checks
+		want    error
+	}{
+		"nothing was sent":       {100, []error{nil}, nil},
+		"rows were sent":         {0, []error{nil, nil}, nil},
+		"its connection is dead": {0, []error{nil, away, nil}, nil},
+		"it stays away":          {0, []error{nil, away, sdk.Errorf(sdk.KindFatal, "", "%w", away)}, away},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			store, checks := newTable(1, 100), 0
+			store.hold(copyLane, store.streams[0], coverage.Interval{Next: c.held})
+			w, _ := newWorker(t, store, func(*sdk.Span) sdk.OutcomeKind { return sdk.Durable })
+			w.cfg.Check = func(context.Context) (int64, error) { checks++; return 0, c.answers[checks-1] }
+			if _, err := w.All(t.Context()); !errors.Is(err, c.want) || checks != len(c.answers) {
+				t.Errorf("%s: %v after %d checks, want %v after %d", name, err, checks, c.want, len(c.answers))
+			}
+		})
+	}
 }

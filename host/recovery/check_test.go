@@ -91,11 +91,11 @@ func TestNothingIsMissingOnlyOnceTheSinkWasAsked(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		away, asked, fails := errors.New("the sink is away"), 0, 1
 		w := New(Config{Lane: "copy", Store: &shaky{}, LeaseTTL: time.Second, Interval: time.Second, Logger: slog.New(slog.DiscardHandler),
-			Check: func(context.Context) error {
+			Check: func(context.Context) (int64, error) {
 				if asked++; asked <= fails {
-					return away
+					return 0, away
 				}
-				return nil
+				return 0, nil
 			}})
 		once := func(want error, times int) {
 			t.Helper()

@@ -1,7 +1,6 @@
 package recovery
 
 import (
-	"context"
 	"log/slog"
 	"time"
 
@@ -40,9 +39,8 @@ type Config struct {
 	// Blocked, if set, reports that a stream cannot be written now. Its windows are
 	// not even read until their leases are over.
 	Blocked func(sdk.Stream) bool
-	// Check, if set, compares the recorded coverage with what the sink holds (see
-	// Checker). It runs at the start, after a failure, and every CheckEvery.
-	Check  func(context.Context) error
+	// Check, if set, runs at the start, after a failure, every CheckEvery, and in Confirm.
+	Check  Check
 	Limits sdk.Limits
 
 	WindowRows     int64

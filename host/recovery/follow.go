@@ -84,7 +84,7 @@ func (r *Worker) sinkHolds(ctx context.Context, known []Known) (streamSets, erro
 	}
 	if slices.ContainsFunc(known, func(k Known) bool { return len(without(k.Lane.Held(), own.of(k.Stream))) > 0 }) {
 		r.checkedAt = time.Time{}
-		err = r.checkIfDue(ctx)
+		err = r.CheckIfDue(ctx)
 	}
 	return own, err
 }

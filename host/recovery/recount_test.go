@@ -63,12 +63,12 @@ func TestTheBacklogIsCountedWhileTheSinkIsUnreached(t *testing.T) {
 				return sdk.Durable
 			})
 			cfg := w.cfg
-			cfg.Check = func(ctx context.Context) error {
+			cfg.Check = func(ctx context.Context) (int64, error) {
 				sinksession.Pause(ctx, time.Minute)
 				if b := w.Backlog(); !b.Known() || b.Positions != 10 || !b.Unreached {
 					t.Errorf("%s: during the check: %+v", name, b)
 				}
-				return c.check
+				return 0, c.check
 			}
 			w = New(cfg)
 			defer w.Leave(t.Context())

@@ -78,7 +78,11 @@ func (r *Worker) All(ctx context.Context) (windows int, err error) {
 		case n > 0:
 			began = time.Now()
 		case b.Positions == 0 && (b.Windows <= len(r.claimed) || overdue): // no other host holds one
-			return windows, nil
+			if ok, err := r.Confirm(ctx); ok || err != nil {
+				return windows, err
+			}
+			began = time.Now()
+			continue
 		case overdue:
 			return windows, fmt.Errorf("%d positions of lane %s are still missing", b.Positions, r.cfg.Lane)
 		}
@@ -95,7 +99,7 @@ func (r *Worker) All(ctx context.Context) (windows int, err error) {
 // unless no session can be opened or several fail in a row.
 func (r *Worker) Once(ctx context.Context, streams []sdk.Stream, o Options) (windows int, err error) {
 	defer r.keepCounting(ctx, streams)()
-	checkErr := r.checkIfDue(ctx)
+	checkErr := r.CheckIfDue(ctx)
 	if err := r.plan(ctx, streams, o); err != nil {
 		return 0, err
 	}

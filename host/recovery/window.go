@@ -13,6 +13,7 @@ import (
 
 // rebuildLeased rebuilds the windows of a claim, and returns how many it worked on.
 func (r *Worker) rebuildLeased(ctx context.Context, ws []sdk.RecoveryWindow) (int, error) {
+	defer func() { r.unchecked = true }()
 	for _, w := range ws {
 		r.claimed[w.ID] = w.Fence
 	}
