@@ -40,6 +40,18 @@ func TestWhatASecondaryLosesDuringARebuildIsRefilled(t *testing.T) {
 	}
 }
 
+func TestARunningHostRefillsAnIdleSecondaryThatWasTruncated(t *testing.T) {
+	w := newWorld(t, from(topic, table, table))
+	w.source.add("a")
+	w.sh(catchUp, 0)
+	h := w.start("run", "p.hcl")
+	w.source.add("b")
+	full := func() bool { return w.sinks[1].holds() == "a b" }
+	h.Eventually("the live row", full)
+	w.sqlAt(1, "truncate raw")
+	h.Eventually("the refill", full)
+}
+
 func TestASecondaryThatKeepsLosingRowsFailsTheRebuild(t *testing.T) {
 	for name, command := range rebuilds {
 		t.Run(name, func(t *testing.T) {

@@ -1,6 +1,7 @@
 package pgstore
 
 import (
+	"context"
 	"errors"
 	"fmt"
 
@@ -32,4 +33,11 @@ func (st *Store) QueueUnchanged(b *pgx.Batch) {
 		}
 		return rows.Err()
 	})
+}
+
+// CheckUnchanged is QueueUnchanged by itself.
+func (st *Store) CheckUnchanged(ctx context.Context, conn *pgx.Conn) error {
+	b := &pgx.Batch{}
+	st.QueueUnchanged(b)
+	return conn.SendBatch(ctx, b).Close()
 }

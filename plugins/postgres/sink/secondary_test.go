@@ -74,7 +74,12 @@ func TestATableThatLostItsRowsSaysSo(t *testing.T) {
 			r := newRig(t, shared)
 			ses := r.open(r.sink())
 			ses.deliver(span(t, sdk.Epoch{}, 0, 20))
+			connected := r.sink()
+			r.own(connected)
 			r.exec(c.by)
+			if got := r.own(connected); got != c.want {
+				t.Errorf("on a connection from before, it says that it holds %s, want %s", got, c.want)
+			}
 			if seq := ses.send(span(t, sdk.Epoch{}, 20, 30)); ses.failure() == nil || len(ses.said(seq)) > 0 {
 				t.Errorf("a session over another table than before goes on: %v", ses.said(seq))
 			}

@@ -2,8 +2,10 @@ package sink
 
 import (
 	"context"
+	"errors"
 	"slices"
 
+	"github.com/twg-io/twg/plugins/postgres/pgstore"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -29,12 +31,23 @@ func (s *Sink) Coverage(ctx context.Context, lane string, streams []sdk.Stream) 
 }
 
 // Held implements sdk.Inventory. It is asked only now and then, so it also tidies up.
-func (s *Sink) Held(ctx context.Context, streams []sdk.Stream) (out []sdk.StreamCoverage, err error) {
+func (s *Sink) Held(ctx context.Context, streams []sdk.Stream) ([]sdk.StreamCoverage, error) {
+	out, err := s.held(ctx, streams)
+	if errors.Is(err, pgstore.ErrReplaced) { // a new connection finds out what the table has lost
+		return s.held(ctx, streams)
+	}
+	return out, err
+}
+
+func (s *Sink) held(ctx context.Context, streams []sdk.Stream) (out []sdk.StreamCoverage, err error) {
 	err = s.call(ctx, &s.lanes, func(o *opened) (err error) {
 		if err = o.store.Join(ctx, o.conn, streams); err != nil {
 			return err
 		}
 		if out, err = o.store.Coverage(ctx, o.conn, sdk.LaneOwn, streams); err != nil || !slices.ContainsFunc(out, holdsAny) {
+			return err
+		}
+		if err = o.store.CheckUnchanged(ctx, o.conn); err != nil {
 			return err
 		}
 		return o.store.Confirm(ctx, o.conn)
