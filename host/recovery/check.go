@@ -40,34 +40,29 @@ func (r *Worker) CheckIfDue(ctx context.Context) error {
 	return err
 }
 
+// check gives up at a stop, which waits only for what was sent.
 func (r *Worker) check(ctx context.Context) (lost int64, err error) {
-	if lost, err = r.cfg.Check(ctx); err != nil {
-		r.checkedAt = time.Time{}
-		return lost, err
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go func() {
+		select {
+		case <-r.cfg.Stop:
+			cancel()
+		case <-ctx.Done():
+		}
+	}()
+	if lost, err = r.cfg.Check(ctx); lost > 0 && r.unchecked {
+		r.relapses++
 	}
+	if err == nil {
+		r.noteChecked()
+	}
+	return lost, err
+}
+
+func (r *Worker) noteChecked() {
 	r.checkedAt, r.unchecked = time.Now(), false
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.backlog.Unreached = false
-	return lost, nil
-}
-
-// maxRelapses ends a run whose sink loses whatever it is sent.
-const maxRelapses = 3
-
-// Confirm is for a caller that finds nothing missing and is about to say so. If the sink was
-// sent anything since its last check, it is checked again: a failover between two windows
-// fails neither. false: call Once again, which rebuilds a loss or repeats a failed check.
-func (r *Worker) Confirm(ctx context.Context) (bool, error) {
-	if r.cfg.Check == nil || !r.unchecked {
-		return true, nil
-	}
-	r.Close(ctx) // the check may need its connection
-	lost, err := r.check(ctx)
-	if lost > 0 {
-		if r.relapses++; r.relapses == maxRelapses {
-			return false, fmt.Errorf("sink %q has lost rows after each of %d rebuilds; find what empties or replaces it, and run this again", r.cfg.Lane, maxRelapses)
-		}
-	}
-	return lost == 0 && err == nil, nil
 }

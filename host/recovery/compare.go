@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
@@ -59,7 +60,7 @@ func (c comparison) differences(ctx context.Context, streams []sdk.Stream) (out 
 	if err != nil {
 		return nil, fmt.Errorf("read coverage of lane %s: %w", c.lane, err)
 	}
-	own, err := byStream(c.sink.Held(ctx, streams))
+	own, err := c.ask(ctx, streams)
 	if err != nil {
 		return nil, fmt.Errorf("ask sink %s what it holds: %w", c.lane, err)
 	}
@@ -67,6 +68,19 @@ func (c comparison) differences(ctx context.Context, streams []sdk.Stream) (out 
 		out = append(out, c.difference(s, recorded.of(s), own.of(s)))
 	}
 	return slices.DeleteFunc(out, changesNothing), nil
+}
+
+// askTimeout bounds the answer about one page. A silent sink would hold up all later checks.
+const askTimeout = 5 * time.Minute
+
+func (c comparison) ask(ctx context.Context, streams []sdk.Stream) (streamSets, error) {
+	limited, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	own, err := byStream(c.sink.Held(limited, streams))
+	if err != nil && limited.Err() != nil && ctx.Err() == nil {
+		return nil, fmt.Errorf("no answer within %s", askTimeout)
+	}
+	return own, err
 }
 
 func (c comparison) difference(s sdk.Stream, recorded, own *coverage.Set) sdk.CoverageRecord {

@@ -57,7 +57,7 @@ func (r *Worker) announceRetry(err error, delay time.Duration) {
 func (r *Worker) All(ctx context.Context) (windows int, err error) {
 	defer r.Leave(ctx)
 	began, fails := time.Now(), 0
-	for {
+	for r.Futile() == nil {
 		n, err := r.Once(ctx, nil, Options{WindowRows: r.cfg.WindowRows})
 		windows += n
 		if n > 0 {
@@ -78,7 +78,7 @@ func (r *Worker) All(ctx context.Context) (windows int, err error) {
 		case n > 0:
 			began = time.Now()
 		case b.Positions == 0 && (b.Windows <= len(r.claimed) || overdue): // no other host holds one
-			if ok, err := r.Confirm(ctx); ok || err != nil {
+			if lost, err := r.Confirm(ctx); !lost || err != nil {
 				return windows, err
 			}
 			began = time.Now()
@@ -90,6 +90,7 @@ func (r *Worker) All(ctx context.Context) (windows int, err error) {
 			return windows, ctx.Err()
 		}
 	}
+	return windows, r.Futile()
 }
 
 // Once plans windows for the streams (all, if nil), works until none is free, and

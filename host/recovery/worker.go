@@ -23,7 +23,7 @@ type Worker struct {
 	claimed          map[uint64]uint64 // the fences of the windows that are leased to this worker
 	checkedAt        time.Time         // zero forces a check
 	unchecked        bool              // a window has been worked on since
-	relapses         int               // the losses that Confirm has found
+	relapses         int               // the checks that found a loss after that
 	completeAt       time.Time         // when a refused claim last found nothing missing
 	// toRetry holds the positions of a requested retry that have no window yet. Each is
 	// planned only once, so a second rejection is final.
