@@ -156,8 +156,9 @@ func TestReadsLeaveAServerThatHasBecomeReadOnly(t *testing.T) {
 	}
 	r.fatal(errors.Join(read()...))
 	r.fatal(server.ReadOnly(t.Context(), true))
+	want := []string{"has become read-only", "has become read-only", "takes no writes"} // a replay tries a new connection at once
 	for i, err := range read() {
-		if err == nil || sdk.KindOf(err) != sdk.KindRetryable || !strings.Contains(err.Error(), "has become read-only") {
+		if err == nil || sdk.KindOf(err) != sdk.KindRetryable || !strings.Contains(err.Error(), want[i]) {
 			t.Errorf("read %d: %v", i, err)
 		}
 	}
