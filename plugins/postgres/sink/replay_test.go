@@ -82,6 +82,20 @@ func TestAReplayOutlivesTheConnectionOfTheOneBefore(t *testing.T) {
 	}
 }
 
+func TestAReplayThatHasBegunDoesNotStartOver(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, shared)
+	s := r.sink()
+	e := r.acquire(s, "one", streamA)[0]
+	r.open(s).fill(streamA, e, 10, 1)
+	r.replay(s, streamA, 0, 5) // leaves a spare connection
+	batches, gone := 0, errors.New("the reader has gone")
+	_, err := s.Replay(t.Context(), sdk.Window{Stream: streamA, Next: 10}, func(*sdk.Batch) error { batches++; return gone })
+	if !errors.Is(err, gone) || batches != 1 {
+		t.Errorf("%d batches, and the error %v", batches, err)
+	}
+}
+
 func TestWindowsAreReplayedInTheOrderAskedFor(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, shared)
