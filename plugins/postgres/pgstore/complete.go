@@ -75,34 +75,37 @@ func (st *Store) leased(ctx context.Context, tx pgx.Tx, cs []sdk.WindowCompletio
 
 // queueEnds asks the ledger what each completion leaves of its window.
 func (st *Store) queueEnds(ctx context.Context, q querier, b *pgx.Batch, lane string, ends []ending) error {
-	var streams []sdk.Stream
+	found := map[sdk.Stream]stream{}
 	for _, e := range ends {
-		streams = append(streams, e.Stream)
+		found[e.Stream] = stream{id: e.stream, floor: e.rawFloor}
 	}
-	raw, err := st.accounts(ctx, q, sdk.LaneRaw, streams)
+	raw, err := st.accounts(ctx, q, sdk.LaneRaw, found)
 	if err != nil {
 		return err
 	}
-	accounts, err := st.accounts(ctx, q, lane, streams)
+	accounts, err := st.accounts(ctx, q, lane, found)
 	if err != nil {
 		return err
 	}
+	var gone []int64
 	for _, e := range ends {
 		open, lost, err := accounts[e.Stream].Remains(e.Window, e.completion, &raw[e.Stream].Set)
 		if err != nil {
 			return err
 		}
+		if len(open) == 0 {
+			gone = append(gone, int64(e.ID))
+		}
 		st.queueRemains(b, e.window, open, lost)
 	}
+	b.Queue("delete from "+st.t.windows+" where id = any($1)", gone)
 	return nil
 }
 
-// queueRemains puts what remains of a window in its place. The first part that is
+// queueRemains stores what remains of a window. The first part that is
 // open keeps the id and the count of claims.
 func (st *Store) queueRemains(b *pgx.Batch, w window, open, lost []coverage.Interval) {
-	if len(open) == 0 {
-		b.Queue("delete from "+st.t.windows+" where id = $1", int64(w.ID))
-	} else {
+	if len(open) > 0 {
 		b.Queue("update "+st.t.windows+" set state = 'open', holder = '', lease_until = 'epoch', lease_version = lease_version + 1, from_position = $2, next_position = $3 where id = $1",
 			int64(w.ID), open[0].From, open[0].Next)
 		open = open[1:]

@@ -67,27 +67,26 @@ const (
 // Locks are taken in the order of the ids.
 func (st *Store) find(ctx context.Context, q querier, streams []sdk.Stream, l lock) (map[sdk.Stream]stream, error) {
 	n := columnsOf(streams)
-	out := map[sdk.Stream]stream{}
-	var k sdk.Stream
+	out := make(map[sdk.Stream]stream, len(streams))
 	var s stream
-	var epoch int64
-	into := []any{&k.Cluster, &k.Topic, &k.Incarnation, &k.Partition, &s.id, &epoch, &s.epoch.Token, &s.owner, &s.floor}
+	var nth, epoch int64
+	into := []any{&nth, &s.id, &epoch, &s.epoch.Token, &s.owner, &s.floor}
 	err := forEach(ctx, q, st.t.expand(findSQL(l)), []any{st.target, n.cluster, n.topic, n.incarnation, n.partition}, into, func() error {
 		s.epoch.Number = uint64(epoch)
-		out[k] = s
+		out[streams[nth-1]] = s
 		return nil
 	})
 	return out, nameUnencodable(err, streams)
 }
 
 func findSQL(l lock) string {
-	const columns = "select s.cluster, s.topic, s.incarnation, s.partition, s.id, s.epoch, s.token, s.owner, s.raw_floor "
-	const named = `from unnest((select $2::text[]), (select $3::text[]), (select $4::text[]), (select $5::integer[])) w (c, t, i, p),
+	const columns = "select w.nth, s.id, s.epoch, s.token, s.owner, s.raw_floor "
+	const named = `from unnest((select $2::text[]), (select $3::text[]), (select $4::text[]), (select $5::integer[])) with ordinality w (c, t, i, p, nth),
 		lateral (select * from {streams} where (target, cluster, topic, incarnation, partition) = ($1, w.c, w.t, w.i, w.p) limit 1) s`
 	if l == noLock {
 		return columns + named
 	}
-	return columns + "from (select s.id " + named + " order by 1) k, lateral (select * from {streams} where id = k.id " + string(l) + ") s"
+	return columns + "from (select s.id, w.nth " + named + " order by 1) w, lateral (select * from {streams} where id = w.id " + string(l) + ") s"
 }
 
 // ensure makes the rows of streams that have none.

@@ -28,17 +28,18 @@ func stateOf(stored string) sdk.WindowState {
 // window is a row of the windows table.
 type window struct {
 	sdk.RecoveryWindow
-	stream streamID
+	stream   streamID
+	rawFloor int64
 }
 
 // windowColumns are what scanWindow reads, of w and its stream s.
-const windowColumns = `w.id, w.lane, w.stream, s.cluster, s.topic, s.incarnation, s.partition, w.from_position, w.next_position, w.state, w.retry_set_aside,
+const windowColumns = `w.id, w.lane, w.stream, s.cluster, s.topic, s.incarnation, s.partition, s.raw_floor, w.from_position, w.next_position, w.state, w.retry_set_aside,
 	w.holder, w.fence, w.lease_version, case when w.state = 'claimed' then greatest(0, extract(epoch from w.lease_until - now()) * 1000)::bigint else 0 end`
 
 func scanWindow(row pgx.CollectableRow) (w window, err error) {
 	var state string
 	var id, fence, version, lease int64
-	err = row.Scan(&id, &w.Lane, &w.stream, &w.Stream.Cluster, &w.Stream.Topic, &w.Stream.Incarnation, &w.Stream.Partition, &w.From, &w.Next, &state, &w.RetrySetAside,
+	err = row.Scan(&id, &w.Lane, &w.stream, &w.Stream.Cluster, &w.Stream.Topic, &w.Stream.Incarnation, &w.Stream.Partition, &w.rawFloor, &w.From, &w.Next, &state, &w.RetrySetAside,
 		&w.Holder, &fence, &version, &lease)
 	w.ID, w.Fence, w.LeaseVersion = uint64(id), uint64(fence), uint64(version)
 	w.State, w.Lease = stateOf(state), time.Duration(lease)*time.Millisecond

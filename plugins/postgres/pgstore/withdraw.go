@@ -10,17 +10,12 @@ import (
 )
 
 // accounts reads a lane's coverage of streams in the form that the ledger's rules take.
-func (st *Store) accounts(ctx context.Context, q querier, lane string, streams []sdk.Stream) (map[sdk.Stream]*ledger.Account, error) {
-	if len(streams) == 0 {
-		return nil, nil
-	}
-	stored, err := st.lane(ctx, q, lane, streams)
+func (st *Store) accounts(ctx context.Context, q querier, lane string, found map[sdk.Stream]stream) (map[sdk.Stream]*ledger.Account, error) {
+	stored, err := st.laneOf(ctx, q, lane, found)
 	out := map[sdk.Stream]*ledger.Account{}
-	for _, s := range distinct(streams) {
+	for s, c := range stored {
 		out[s] = &ledger.Account{Key: ledger.Key{Lane: lane, Stream: s}}
-		if c := stored[s]; c != nil {
-			out[s].Apply(ledger.Delta{Held: c.Set.Held(), Void: c.Set.Voids(), SetAside: c.SetAside})
-		}
+		out[s].Apply(ledger.Delta{Held: c.Set.Held(), Void: c.Set.Voids(), SetAside: c.SetAside})
 	}
 	return out, err
 }
@@ -34,7 +29,14 @@ func (st *Store) withdrawal(ctx context.Context, q querier, lane string, ws []sd
 			streams = append(streams, w.Stream)
 		}
 	}
-	accounts, err := st.accounts(ctx, q, lane, streams)
+	if len(streams) == 0 {
+		return func(sdk.RecoveryWindow) bool { return false }, nil
+	}
+	found, err := st.find(ctx, q, distinct(streams), noLock)
+	if err != nil {
+		return nil, err
+	}
+	accounts, err := st.accounts(ctx, q, lane, found)
 	return func(w sdk.RecoveryWindow) bool { return accounts[w.Stream] != nil && accounts[w.Stream].Withdraws(w) }, err
 }
 

@@ -259,3 +259,22 @@ func TestDeletedCoverageLeavesNoHoleWhereRawWasPruned(t *testing.T) {
 		t.Errorf("%s, and %d rows are left", got, r.rows())
 	}
 }
+
+// A lane need not have what raw no longer holds.
+func TestACompletionSeesWhatWasPrunedDuringItsLease(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, shared)
+	s := r.sink()
+	r.open(s).deliver(span(t, r.acquire(s, "one", streamA)[0], 0, 10))
+	r.plan(s, window(0, 10))
+	w := r.claim(s, "one")
+	done := sdk.WindowCompletion{ID: w.ID, Fence: w.Fence, Done: []coverage.Interval{within(0, 4)}}
+	if err := s.CompleteWindow(t.Context(), done); sdk.KindOf(err) != sdk.KindRejected {
+		t.Errorf("before the prune: %v", err)
+	}
+	r.prune(s, false, sdk.Prune{Below: 4})
+	r.fatal(s.CompleteWindow(t.Context(), done))
+	if got := r.windows(s); got != "1:[4,10)open " {
+		t.Error(got)
+	}
+}
