@@ -18,6 +18,7 @@ type delivery struct {
 	ses        *session
 	legs       []*leg
 	byStream   map[sdk.Stream]*leg
+	known      []Known // a group's coverage, as read when it began
 	deadline   time.Time
 	attempts   int       // how often a refused batch is sent
 	recordedAt time.Time // when coverage was last recorded

@@ -30,6 +30,9 @@ func (r *Worker) rebuildGroup(ctx context.Context, ws []sdk.RecoveryWindow) (win
 	d := r.newDelivery(time.Now().Add(r.cfg.WindowDuration))
 	d.attempts = min(d.attempts, groupAttempts)
 	err := r.underLease(ctx, ws, func(ctx context.Context) error { return r.deliverGroup(ctx, d, ws) })
+	if err == nil && r.completeUnread(ctx, d, ws) {
+		return len(ws)
+	}
 	left, completeErr := r.completeGroup(ctx, d, ws)
 	windows = max(len(ws)-len(left), 1)
 	if d.late && completeErr == nil {
@@ -47,9 +50,9 @@ func (r *Worker) rebuildGroup(ctx context.Context, ws []sdk.RecoveryWindow) (win
 }
 
 func (r *Worker) deliverGroup(ctx context.Context, d *delivery, ws []sdk.RecoveryWindow) error {
-	known, err := r.readCoverageOf(ctx, ws...)
-	if err == nil {
-		err = d.load(ctx, ws, known)
+	var err error
+	if d.known, err = r.readCoverageOf(ctx, ws...); err == nil {
+		err = d.load(ctx, ws, d.known)
 	}
 	if err != nil || len(d.legs) == 0 {
 		return err
@@ -81,25 +84,45 @@ func (d *delivery) load(ctx context.Context, ws []sdk.RecoveryWindow, known []Kn
 	return nil
 }
 
+// completeUnread completes the windows if what d has recorded finishes them all, and
+// reports whether it did. That saves reading their coverage again, which the store checks anyway.
+func (r *Worker) completeUnread(ctx context.Context, d *delivery, ws []sdk.RecoveryWindow) bool {
+	for _, k := range d.known {
+		if l := d.byStream[k.Stream]; l != nil {
+			k.Lane.Merge(&l.covered)
+		}
+	}
+	completions, unfinished := d.completions(ws, d.known)
+	if len(unfinished) > 0 {
+		return false
+	}
+	faultpoint.Hit("complete")
+	return r.completed(r.cfg.Bulk.CompleteWindows(ctx, completions), true, ws...) == nil
+}
+
 // completeGroup reopens what is left of the windows, even without progress, and returns
 // those that are not finished.
-func (r *Worker) completeGroup(ctx context.Context, d *delivery, ws []sdk.RecoveryWindow) (unfinished []sdk.RecoveryWindow, _ error) {
+func (r *Worker) completeGroup(ctx context.Context, d *delivery, ws []sdk.RecoveryWindow) ([]sdk.RecoveryWindow, error) {
 	known, err := r.readCoverageOf(ctx, ws...)
 	if err != nil {
 		return ws, err
 	}
-	completions := make([]sdk.WindowCompletion, len(ws))
-	for i, w := range ws {
-		var left []coverage.Interval
-		if completions[i], left = known[i].completion(&w, d.refused(&known[i])); len(left) > 0 {
-			unfinished = append(unfinished, w)
-		}
-	}
+	completions, unfinished := d.completions(ws, known)
 	faultpoint.Hit("complete")
 	if err := r.completed(r.cfg.Bulk.CompleteWindows(ctx, completions), len(unfinished) == 0, ws...); err != nil {
 		return ws, err
 	}
 	return unfinished, nil
+}
+
+func (d *delivery) completions(ws []sdk.RecoveryWindow, known []Known) (all []sdk.WindowCompletion, unfinished []sdk.RecoveryWindow) {
+	for i, w := range ws {
+		c, left := known[i].completion(&w, d.refused(&known[i]))
+		if all = append(all, c); len(left) > 0 {
+			unfinished = append(unfinished, w)
+		}
+	}
+	return all, unfinished
 }
 
 // refused returns the positions of k's stream that a retry need not send again.
