@@ -4,6 +4,7 @@ package sink
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/twg-io/twg/sdk"
@@ -144,5 +145,25 @@ func TestWhatMaySplitATableIsWarnedOf(t *testing.T) {
 			r.start(streamA).write(5, puts(5, 10)...)
 			waits.await(t, c.want)
 		})
+	}
+}
+
+// A retry writes while it lists, so a lock that the listing kept could stop both for good.
+func TestAListingOfRefusedRecordsHoldsNoLock(t *testing.T) {
+	r := newTypedRig(t, "append")
+	h, listed := r.start(streamA), int64(0)
+	const records = 8192 // more than the server sends at once
+	h.write(0, slices.Repeat([]event{undecodable}, records)...)
+	r.fatal(h.sink.ListRefused(t.Context(), sdk.RefusedQuery{}, func(k *sdk.RefusedRecord) error {
+		if listed++; k.Record.Position == 0 {
+			r.query("begin; lock orders_refused nowait; truncate orders_refused; commit")
+		}
+		if k.Record.Position != listed-1 {
+			return fmt.Errorf("record %d has position %d", listed, k.Record.Position)
+		}
+		return nil
+	}))
+	if listed != records {
+		t.Errorf("%d of %d records", listed, records)
 	}
 }

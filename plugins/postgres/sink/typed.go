@@ -91,12 +91,18 @@ func (c *config) openToWrite(ctx context.Context) (*opened, error) {
 
 // ListRefused implements sdk.RefusedLister.
 func (s *Sink) ListRefused(ctx context.Context, q sdk.RefusedQuery, f func(*sdk.RefusedRecord) error) error {
-	return s.readTyped(ctx, "list refused records", func(o *opened) error {
-		tables, err := o.store.RefusedTables(ctx, o.conn, "")
-		if err != nil {
+	var tables []string
+	hold := func(o *opened) (err error) {
+		if tables, err = o.store.RefusedTables(ctx, o.conn, ""); err != nil || len(tables) == 0 {
 			return err
 		}
-		return typedtable.ListRefused(ctx, o.conn, tables, q, f)
+		return typedtable.HoldRefused(ctx, o.conn, tables, q)
+	}
+	return s.readTyped(ctx, "list refused records", hold, func(o *opened) error {
+		if len(tables) == 0 {
+			return nil
+		}
+		return typedtable.ListHeld(ctx, o.conn, f)
 	})
 }
 
@@ -105,9 +111,9 @@ func (s *Sink) ReadTable(ctx context.Context, q sdk.TableQuery, f func([]string)
 	return s.readTyped(ctx, "read typed rows", func(o *opened) error { return o.typed.ReadTable(ctx, q, f) })
 }
 
-// readTyped calls read in a transaction, on a connection of its own. With a stricter
+// readTyped calls each read in a transaction, on a connection that only they use. With a stricter
 // isolation, which may be the default, a table that is being rewritten would look empty.
-func (s *Sink) readTyped(ctx context.Context, op string, read func(*opened) error) error {
+func (s *Sink) readTyped(ctx context.Context, op string, reads ...func(*opened) error) error {
 	cfg, err := s.config()
 	if err != nil {
 		return err
@@ -120,5 +126,11 @@ func (s *Sink) readTyped(ctx context.Context, op string, read func(*opened) erro
 	}
 	defer pgdial.Discard(o.conn)
 	defer cfg.dial.Watch(ctx, o.conn)()
-	return advise(pgx.BeginTxFunc(ctx, o.conn, pgx.TxOptions{BeginQuery: "begin isolation level read committed read only" + limitStall(s.stall)}, func(pgx.Tx) error { return read(o) }))
+	reading := pgx.TxOptions{BeginQuery: "begin isolation level read committed read only" + limitStall(s.stall)}
+	for _, read := range reads {
+		if err := pgx.BeginTxFunc(ctx, o.conn, reading, func(pgx.Tx) error { return read(o) }); err != nil {
+			return advise(err)
+		}
+	}
+	return nil
 }
