@@ -82,6 +82,12 @@ func (f *storeFile) checkSecondaries(ctx context.Context, p *checkedPipeline, st
 		if !s.plugin.caps.OwnCoverage {
 			continue
 		}
+		if err := f.read(ctx, p, func(ctx context.Context) error { // or the secondary would be blamed for raw's failure
+			_, _, err := sdk.ListStreams(ctx, store, sdk.StreamQuery{Limit: 1})
+			return err
+		}); err != nil {
+			return err
+		}
 		sink, err := f.launcher.sink(ctx, s.plugin)
 		if err != nil {
 			return cannotRun(p, s.plugin, err)

@@ -81,7 +81,7 @@ func (s *store) pass(ctx context.Context, cfg pipeline.Config, r *Record, dir st
 // notNext explains why a stream that stands at one position cannot skip another.
 func notNext(at, wanted int64) error {
 	if at > wanted {
-		return fmt.Errorf("the stream is past it already, at %d", at)
+		return fmt.Errorf("the stream is past it already, at %d; if an earlier twg skip got it there, the record is in that one's --dir", at)
 	}
 	return fmt.Errorf("there is no record at that position: the stream was delivered up to %d", at)
 }
