@@ -76,9 +76,16 @@ func (d Decision) behindUnknownCut(a sdk.Assignment, name sdk.Stream) Decision {
 	if Uncut(a.CommittedIncarnation) == Uncut(name.Incarnation) {
 		d.atMost = &a.Committed
 	}
-	d.Alarm = fmt.Sprintf("position %d of %s was committed under incarnation %q, which the sink does not know: it was restored or replaced; reading again from %s, so secondaries get twice what they hold only under that incarnation",
-		a.Committed, name, a.CommittedIncarnation, from)
+	d.Alarm = fmt.Sprintf("position %d of %s was committed under incarnation %q, which the sink does not know: it was restored or replaced; reading again from %s, so secondaries get twice what they hold only under that incarnation. %s",
+		a.Committed, name, a.CommittedIncarnation, from, repeatReset)
 	return d
+}
+
+const repeatReset = "If that began with twg reset, the sink has lost the reset and what it read again; repeat it if you need those records"
+
+// ForgottenName is the alarm about a running stream that falls back to an earlier name.
+func ForgottenName(lost, earlier sdk.Stream) string {
+	return fmt.Sprintf("reading goes on as %s, so secondaries may get records twice: the sink was restored or has failed over, and no longer knows %s. %s", earlier, lost, repeatReset)
 }
 
 // committed is what the source's server holds: ours says that twg made the

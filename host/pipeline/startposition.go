@@ -54,6 +54,9 @@ func (s *starter) decideOne(i int) offsetstore.Decision {
 		own = sdk.NoPosition
 	}
 	d := offsetstore.Decide(s.assigned[i], s.names[i].Stream, own, s.covered[i])
+	if offsetstore.Succeeds(s.keys[i], s.names[i].Stream) {
+		d.Alarm = offsetstore.ForgottenName(s.keys[i], s.names[i].Stream)
+	}
 	if d.Seeks() && (s.cfg.IgnoreSeeks || s.owner.begun[s.names[i].Stream]) { // a group with members cannot be reset
 		return d.WithoutSeek()
 	}
