@@ -2,8 +2,9 @@ package pipeline
 
 import "context"
 
-// closeAll gracefully closes the source and the sinks, giving up when end is done.
-func (p *Pipeline) closeAll(ctx, end context.Context, stopReading func()) {
+// closeAll gracefully closes the source and the sinks, giving up when end is done. It
+// returns what the gating sink has acknowledged.
+func (p *Pipeline) closeAll(ctx, end context.Context, stopReading func()) *comparison {
 	p.watchdog.allowForClosing()
 	p.secondaries.throttle.lift()
 	stopReading()
@@ -12,7 +13,8 @@ func (p *Pipeline) closeAll(ctx, end context.Context, stopReading func()) {
 		p.answerDuring(func() { p.awaitSinkClosed(end) })
 	}
 	p.reportUnwritten()
-	finishCheck := p.beginLastCheck(ctx, end) // beside the drain, which a stalled secondary draws out until end
+	acknowledged := p.assigned.beginComparison()
+	finishCheck := p.beginLastCheck(ctx, end, acknowledged) // beside the drain, which a stalled secondary draws out until end
 	p.assigned.abandonRevokes()
 	p.answerDuring(func() {
 		p.secondaries.drain(end)
@@ -20,6 +22,7 @@ func (p *Pipeline) closeAll(ctx, end context.Context, stopReading func()) {
 	})
 	finishCheck()
 	p.final = p.snapshot()
+	return acknowledged
 }
 
 func (p *Pipeline) awaitSinkClosed(end context.Context) {

@@ -3,6 +3,7 @@ package pipeline
 import (
 	"context"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/twg-io/twg/sdk"
@@ -36,11 +37,15 @@ func (p *idlePace) checked() { p.due = p.idle + min(p.idle, longestIdleCheck) }
 // checkWhileIdle also checks a busy session once, for the floors that went with the one before.
 func (p *Pipeline) checkWhileIdle(ctx context.Context, ses *session) {
 	var pace idlePace
+	var alarm sync.Once
 	for checked := false; p.store != nil && pause(ctx, firstIdleCheck); {
 		if !pace.tick(ses.durables.Load()) && checked {
 			continue
 		}
-		if err := p.checkStore(ctx, ses); err != nil {
+		switch err := p.checkStore(ctx, ses); {
+		case err != nil && sdk.KindOf(err) == sdk.KindFatal: // the next write halts, if it is affected
+			alarm.Do(func() { p.postAlarm(unconfirmed(err).Error()) })
+		case err != nil:
 			p.log.Debug("check what the sink holds", "error", err) // nothing waits for it
 			continue
 		}

@@ -92,3 +92,47 @@ func TestLastCheckBesideAFrozenSecondary(t *testing.T) {
 		}
 	})
 }
+
+func TestACatchUpChecksAgainAfterWaitingForASecondary(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sink := &fakeSink{store: newStore()}
+		cfg := config(newTopic(1, 30), sink)
+		cfg.Role, cfg.Sink = RoleIngest, ingestStore{fakeSink: sink}
+		cfg.Secondaries = []Secondary{{Name: "copy", Sink: frozenSecondary{}, Caps: sdk.Capabilities{Durable: true}}}
+		time.AfterFunc(time.Second, func() { sink.store.rewind(part(0), 10) })
+		if p, err := run(t, cfg); !errors.Is(err, errFellBack) || p.Status().Alarms != 1 {
+			t.Errorf("ended with %v and %d alarms", err, p.Status().Alarms)
+		}
+	})
+}
+
+// refusingStore has a table that was emptied.
+type refusingStore struct {
+	*fakeSink
+	from time.Time
+}
+
+var errEmptied = sdk.Errorf(sdk.KindFatal, "", "the table is empty")
+
+func (s refusingStore) Coverage(ctx context.Context, lane string, streams []sdk.Stream) ([]sdk.StreamCoverage, error) {
+	if time.Now().After(s.from) {
+		return nil, errEmptied
+	}
+	return s.fakeSink.Coverage(ctx, lane, streams)
+}
+
+func TestAStoreThatRefusesItsChecksFailsTheStop(t *testing.T) {
+	for idle, alarms := range map[time.Duration]int{2 * time.Second: 1, time.Hour: 2} {
+		synctest.Test(t, func(t *testing.T) {
+			sink := &fakeSink{store: newStore()}
+			cfg := config(newTopic(1, 30), sink)
+			cfg.UntilCaughtUp, cfg.Sink = false, refusingStore{sink, time.Now().Add(time.Second)}
+			ctx, stop := context.WithTimeout(t.Context(), idle)
+			defer stop()
+			p := New(cfg)
+			if err := p.Run(ctx); !errors.Is(err, errEmptied) || p.Status().Alarms != alarms {
+				t.Errorf("after %v it ended with %v and %d alarms", idle, err, p.Status().Alarms)
+			}
+		})
+	}
+}

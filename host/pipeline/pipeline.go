@@ -91,10 +91,12 @@ func (p *Pipeline) ingest(ctx context.Context) error {
 
 	p.loop(ctx)
 
-	p.closeAll(ctx, end, stopReading)
+	acknowledged := p.closeAll(ctx, end, stopReading)
 	err := cmp.Or(p.shutdown.err, p.shutdown.loss)
 	if err == nil && p.cfg.UntilCaughtUp {
-		err = p.catchUpSecondaries(ctx)
+		if err = p.catchUpSecondaries(ctx); err == nil {
+			err = p.checkAfterSecondaries(ctx, acknowledged)
+		}
 	}
 	stopWriting()
 	p.wg.Wait()

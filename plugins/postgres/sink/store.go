@@ -23,24 +23,28 @@ func (s *Sink) Coverage(ctx context.Context, lane string, streams []sdk.Stream) 
 	if lane == sdk.LaneRows {
 		return s.lastRows(ctx, streams)
 	}
-	err = s.call(ctx, s.lineOf(lane), func(o *opened) (err error) {
+	err = s.callChecked(ctx, s.lineOf(lane), func(o *opened) (err error) {
 		out, err = o.store.Coverage(ctx, o.conn, lane, streams)
-		return err
+		if err != nil || lane != sdk.LaneRaw || o.typed != nil || !slices.ContainsFunc(out, holdsAny) {
+			return err
+		}
+		return o.store.CheckUnchanged(ctx, o.conn)
 	})
 	return out, err
 }
 
-// Held implements sdk.Inventory. It is asked only now and then, so it also tidies up.
-func (s *Sink) Held(ctx context.Context, streams []sdk.Stream) ([]sdk.StreamCoverage, error) {
-	out, err := s.held(ctx, streams)
-	if errors.Is(err, pgstore.ErrReplaced) { // a new connection finds out what the table has lost
-		return s.held(ctx, streams)
+// callChecked calls f again if it finds the table replaced. The new connection finds out what that has lost.
+func (s *Sink) callChecked(ctx context.Context, l *line, f func(*opened) error) error {
+	err := s.call(ctx, l, f)
+	if errors.Is(err, pgstore.ErrReplaced) {
+		return s.call(ctx, l, f)
 	}
-	return out, err
+	return err
 }
 
-func (s *Sink) held(ctx context.Context, streams []sdk.Stream) (out []sdk.StreamCoverage, err error) {
-	err = s.call(ctx, &s.lanes, func(o *opened) (err error) {
+// Held implements sdk.Inventory. It is asked only now and then, so it also tidies up.
+func (s *Sink) Held(ctx context.Context, streams []sdk.Stream) (out []sdk.StreamCoverage, err error) {
+	err = s.callChecked(ctx, &s.lanes, func(o *opened) (err error) {
 		if err = o.store.Join(ctx, o.conn, streams); err != nil {
 			return err
 		}
