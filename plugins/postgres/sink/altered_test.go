@@ -151,19 +151,31 @@ func TestWhatMaySplitATableIsWarnedOf(t *testing.T) {
 // A retry writes while it lists, so a lock that the listing kept could stop both for good.
 func TestAListingOfRefusedRecordsHoldsNoLock(t *testing.T) {
 	r := newTypedRig(t, "append")
-	h, listed := r.start(streamA), int64(0)
-	const records = 8192 // more than the server sends at once
-	h.write(0, slices.Repeat([]event{undecodable}, records)...)
+	h, next := r.start(streamA), int64(0)
+	h.write(0, slices.Repeat([]event{undecodable}, 3*4096)...) // three pages
 	r.fatal(h.sink.ListRefused(t.Context(), sdk.RefusedQuery{}, func(k *sdk.RefusedRecord) error {
-		if listed++; k.Record.Position == 0 {
-			r.query("begin; lock orders_refused nowait; truncate orders_refused; commit")
+		if k.Record.Position != next {
+			return fmt.Errorf("position %d, want %d", k.Record.Position, next)
 		}
-		if k.Record.Position != listed-1 {
-			return fmt.Errorf("record %d has position %d", listed, k.Record.Position)
+		if next++; next == 4096 {
+			r.query("begin; lock orders_refused nowait; delete from orders_refused where position < 9000; commit")
+			next = 9000
 		}
 		return nil
 	}))
-	if listed != records {
-		t.Errorf("%d of %d records", listed, records)
+	if next != 3*4096 {
+		t.Errorf("it ended before position %d", next)
+	}
+}
+
+func TestAListingOfRefusedRecordsCopiesNoPayload(t *testing.T) {
+	r := newTypedRig(t, "append")
+	h, size := r.start(streamA), 0
+	h.write(0, slices.Repeat([]event{undecodable}, 100)...)
+	r.query("update orders_refused set payload = convert_to(repeat('x', 200000), 'utf8')")
+	r.query("alter database " + r.query("select current_database()") + " set temp_file_limit = 0")
+	err := h.sink.ListRefused(t.Context(), sdk.RefusedQuery{}, func(k *sdk.RefusedRecord) error { size += len(k.Record.Value); return nil })
+	if err != nil || size != 100*200000 {
+		t.Errorf("%d bytes: %v", size, err)
 	}
 }

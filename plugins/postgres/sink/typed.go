@@ -91,29 +91,39 @@ func (c *config) openToWrite(ctx context.Context) (*opened, error) {
 
 // ListRefused implements sdk.RefusedLister.
 func (s *Sink) ListRefused(ctx context.Context, q sdk.RefusedQuery, f func(*sdk.RefusedRecord) error) error {
-	var tables []string
-	hold := func(o *opened) (err error) {
-		if tables, err = o.store.RefusedTables(ctx, o.conn, ""); err != nil || len(tables) == 0 {
-			return err
+	return s.withTyped(ctx, "list refused records", func(o *opened) error {
+		list, err := s.beginListing(ctx, o, q)
+		for err == nil && list.More() {
+			var page []sdk.RefusedRecord
+			err = s.reading(ctx, o, func() (err error) { page, err = list.Page(ctx); return err })
+			for i := 0; i < len(page) && err == nil; i++ {
+				err = f(&page[i])
+			}
 		}
-		return typedtable.HoldRefused(ctx, o.conn, tables, q)
-	}
-	return s.readTyped(ctx, "list refused records", hold, func(o *opened) error {
-		if len(tables) == 0 {
-			return nil
-		}
-		return typedtable.ListHeld(ctx, o.conn, f)
+		return err
 	})
+}
+
+func (s *Sink) beginListing(ctx context.Context, o *opened, q sdk.RefusedQuery) (list *typedtable.Listing, err error) {
+	err = s.reading(ctx, o, func() error {
+		tables, err := o.store.RefusedTables(ctx, o.conn, "")
+		if err == nil {
+			list, err = typedtable.ListRefused(ctx, o.conn, tables, q)
+		}
+		return err
+	})
+	return list, err
 }
 
 // ReadTable implements sdk.TableReader.
 func (s *Sink) ReadTable(ctx context.Context, q sdk.TableQuery, f func([]string) error) error {
-	return s.readTyped(ctx, "read typed rows", func(o *opened) error { return o.typed.ReadTable(ctx, q, f) })
+	return s.withTyped(ctx, "read typed rows", func(o *opened) error {
+		return s.reading(ctx, o, func() error { return o.typed.ReadTable(ctx, q, f) })
+	})
 }
 
-// readTyped calls each read in a transaction, on a connection that only they use. With a stricter
-// isolation, which may be the default, a table that is being rewritten would look empty.
-func (s *Sink) readTyped(ctx context.Context, op string, reads ...func(*opened) error) error {
+// withTyped calls use with a connection of its own.
+func (s *Sink) withTyped(ctx context.Context, op string, use func(*opened) error) error {
 	cfg, err := s.config()
 	if err != nil {
 		return err
@@ -126,11 +136,11 @@ func (s *Sink) readTyped(ctx context.Context, op string, reads ...func(*opened) 
 	}
 	defer pgdial.Discard(o.conn)
 	defer cfg.dial.Watch(ctx, o.conn)()
-	reading := pgx.TxOptions{BeginQuery: "begin isolation level read committed read only" + limitStall(s.stall)}
-	for _, read := range reads {
-		if err := pgx.BeginTxFunc(ctx, o.conn, reading, func(pgx.Tx) error { return read(o) }); err != nil {
-			return advise(err)
-		}
-	}
-	return nil
+	return advise(use(o))
+}
+
+// reading calls read in a transaction. With a stricter isolation, which may be the default, a
+// table that is being rewritten would look empty.
+func (s *Sink) reading(ctx context.Context, o *opened, read func() error) error {
+	return pgx.BeginTxFunc(ctx, o.conn, pgx.TxOptions{BeginQuery: "begin isolation level read committed read only" + limitStall(s.stall)}, func(pgx.Tx) error { return read() })
 }
