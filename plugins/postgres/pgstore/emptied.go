@@ -14,8 +14,8 @@ import (
 // meant to be gone. The next check of the target replaces it.
 const emptiedOnPurpose = -1
 
-func (st *Store) errEmpty() error {
-	return st.refusal("is empty", st.adviseRereading(), fmt.Sprintf("To go on without the old rows, run: insert into %s values (%s, 0, %d) on conflict (target) do update set file = excluded.file;",
+func (st *Store) errWithoutRows(what string) error {
+	return st.refusal(what, st.adviseRereading(), fmt.Sprintf("To go on without the old rows, run: insert into %s values (%s, 0, %d) on conflict (target) do update set file = excluded.file;",
 		st.t.targets, Literal(st.target), emptiedOnPurpose))
 }
 

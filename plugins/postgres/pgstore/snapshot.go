@@ -35,6 +35,32 @@ func (st *Store) QueueUnchanged(b *pgx.Batch) {
 	})
 }
 
+// GoneError refuses a gating table that has left its name.
+type GoneError struct{ error }
+
+func (e GoneError) Unwrap() error { return e.error }
+
+const goneSQL = `select to_regclass($4) is null from {targets}
+	where target = $1 and table_oid = $2 and file <> $3 and to_regclass($4)::oid is distinct from table_oid`
+
+// CheckGate is CheckUnchanged for a gating table that holds rows. It does not leave one that is gone
+// to a new connection, which may lack the privileges to tell, or put an empty table in the way of a restore.
+func (st *Store) CheckGate(ctx context.Context, conn *pgx.Conn) error {
+	if err := st.CheckUnchanged(ctx, conn); !errors.Is(err, ErrReplaced) {
+		return err
+	}
+	var missing bool
+	switch err := conn.QueryRow(ctx, st.t.expand(goneSQL), st.target, st.table.OID, emptiedOnPurpose, st.table.SQL).Scan(&missing); {
+	case errors.Is(err, pgx.ErrNoRows):
+		return ErrReplaced
+	case err != nil:
+		return err
+	case missing:
+		return GoneError{st.errWithoutRows("is gone")}
+	}
+	return GoneError{st.errAnother()}
+}
+
 // CheckUnchanged is QueueUnchanged by itself.
 func (st *Store) CheckUnchanged(ctx context.Context, conn *pgx.Conn) error {
 	b := &pgx.Batch{}

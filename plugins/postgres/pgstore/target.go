@@ -66,7 +66,7 @@ func (st *Store) checkChanged(ctx context.Context, tx pgx.Tx, was *Target) error
 	case err != nil:
 		return err
 	case empty:
-		return st.lostRows(ctx, tx, gates, st.errEmpty())
+		return st.lostRows(ctx, tx, gates, st.errWithoutRows("is empty"))
 	case was == nil || !gates && !holds:
 		return st.forgetWitnesses(ctx, tx)
 	case was.OID != st.table.OID:

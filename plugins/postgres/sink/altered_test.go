@@ -179,3 +179,24 @@ func TestAListingOfRefusedRecordsCopiesNoPayload(t *testing.T) {
 		t.Errorf("%d bytes: %v", size, err)
 	}
 }
+
+func TestCoverageTellsOfAGateThatHasLostItsRows(t *testing.T) {
+	t.Parallel()
+	for change, want := range map[string]struct{ words, restore string }{
+		"truncate raw":   {"is empty", "select"},
+		"drop table raw": {"is gone", "create table raw ()"}, // nothing is in its way
+		swapRaw:          {"is another table", "select"},
+	} {
+		t.Run(change, func(t *testing.T) {
+			r := newRig(t, shared)
+			s := r.sink()
+			r.open(s).deliver(span(t, r.acquire(s, "one", streamA)[0], 0, 10))
+			r.exec(change)
+			for range 2 {
+				_, err := s.Coverage(t.Context(), sdk.LaneRaw, []sdk.Stream{streamA})
+				wantFatal(t, err, want.words)
+			}
+			r.exec(want.restore)
+		})
+	}
+}

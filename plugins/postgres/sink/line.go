@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/twg-io/twg/plugins/postgres/pgdial"
+	"github.com/twg-io/twg/plugins/postgres/pgstore"
 	"github.com/twg-io/twg/plugins/postgres/trouble"
 	"github.com/twg-io/twg/sdk"
 )
@@ -99,7 +100,8 @@ func (l *line) use(ctx context.Context, f func(*opened) error) (err error) {
 
 // spoils reports whether a connection may be in any state after err.
 func spoils(err error) bool {
-	return err != nil && sdk.KindOf(err) != sdk.KindFenced && sdk.KindOf(err) != sdk.KindRejected
+	_, gone := errors.AsType[pgstore.GoneError](err)
+	return err != nil && !gone && sdk.KindOf(err) != sdk.KindFenced && sdk.KindOf(err) != sdk.KindRejected
 }
 
 func (l *line) hangUp() {

@@ -28,7 +28,7 @@ func (s *Sink) Coverage(ctx context.Context, lane string, streams []sdk.Stream) 
 		if err != nil || lane != sdk.LaneRaw || o.typed != nil || !slices.ContainsFunc(out, holdsAny) {
 			return err
 		}
-		return o.store.CheckUnchanged(ctx, o.conn)
+		return o.store.CheckGate(ctx, o.conn)
 	})
 	return out, err
 }
