@@ -15,12 +15,25 @@ func (a *arena) measureRates(ctx context.Context, f *field) error {
 	err := a.warmUp(ctx, all, f.Ceilings)
 	for round := 1; round <= f.Options.Runs && err == nil; round++ {
 		fmt.Fprintf(os.Stderr, "bench: round %d of %d\n", round, f.Options.Runs)
-		first := round % len(all)
-		if err = a.runPrograms(ctx, slices.Concat(all[first:], all[:first])); err == nil {
+		if err = a.runPrograms(ctx, inTurn(all, round)); err == nil {
 			err = a.runCeilings(ctx, f.Ceilings)
 		}
 	}
 	return err
+}
+
+// inTurn is a row of a Williams square: 0, 1, -1, 2, -2 and so on, shifted by the round. In a
+// plain rotation, each program would always meet what the same other has left behind.
+func inTurn[T any](all []T, round int) []T {
+	n, order := len(all), make([]T, len(all))
+	for i := range order {
+		offset := (i + 1) / 2
+		if i%2 == 0 {
+			offset = n - offset
+		}
+		order[i] = all[(round+offset)%n]
+	}
+	return order
 }
 
 // warmUp is not counted. It warms up the servers and the JVM, and gives the ceilings their rows.

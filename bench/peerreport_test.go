@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 
@@ -57,6 +58,24 @@ func TestAShortRaceIsNotJudged(t *testing.T) {
 		var out strings.Builder
 		if f.write(&out); strings.Contains(out.String(), "PASS") != judged || strings.Contains(out.String(), "Not judged") == judged {
 			t.Errorf("%d records:\n%s", records, &out)
+		}
+	}
+}
+
+func TestNoProgramKeepsFollowingTheSame(t *testing.T) {
+	for _, all := range []string{"abcd", "abcdef", "abcdefg"} {
+		follows := map[string]int{}
+		for round := 1; round <= 5; round++ {
+			order := inTurn([]byte(all), round)
+			if got := slices.Sorted(slices.Values(order)); string(got) != all {
+				t.Errorf("round %d has %s, not each of %s", round, order, all)
+			}
+			for i := 1; i < len(order); i++ {
+				pair := string(order[i-1 : i+1])
+				if follows[pair]++; follows[pair] > 2 {
+					t.Errorf("of %s, round %d has %s for the third time", all, round, pair)
+				}
+			}
 		}
 	}
 }
