@@ -172,6 +172,7 @@ func TestAListingOfRefusedRecordsCopiesNoPayload(t *testing.T) {
 	r := newTypedRig(t, "append")
 	h, size := r.start(streamA), 0
 	h.write(0, slices.Repeat([]event{undecodable}, 100)...)
+	r.query("alter table orders_refused alter payload set storage external") // compressed, they would fit in memory
 	r.query("update orders_refused set payload = convert_to(repeat('x', 200000), 'utf8')")
 	r.query("alter database " + r.query("select current_database()") + " set temp_file_limit = 0")
 	err := h.sink.ListRefused(t.Context(), sdk.RefusedQuery{}, func(k *sdk.RefusedRecord) error { size += len(k.Record.Value); return nil })
