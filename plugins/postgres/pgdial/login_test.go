@@ -87,3 +87,26 @@ func TestLoginFilesAreReadAgain(t *testing.T) {
 	must(t, err)
 	Discard(conn)
 }
+
+// The server normalizes a password before it derives SCRAM's keys, and the driver must do so alike.
+func TestAPasswordNeedNotBeASCII(t *testing.T) {
+	s := start(t, nil)
+	must(t, s.WriteFile("pg_hba.conf", []byte("host all twg all trust\nhost all anna all scram-sha-256\n")))
+	must(t, s.Restart(t.Context()))
+	admin, err := connect(t, s.DSN(""))
+	must(t, err)
+	_, err = admin.Exec(t.Context(), "set password_encryption = 'scram-sha-256'; create role anna login")
+	must(t, err)
+	for _, password := range []string{"größe", "50m²", "5µg", "l´été", "ｐａｓｓ", "🔑"} {
+		_, err = admin.Exec(t.Context(), "alter role anna password '"+password+"'")
+		must(t, err)
+		t.Setenv("PGPASSWORD", password)
+		d, err := New("postgres://anna@"+s.Addr()+"/twg", Options{ConnectTimeout: time.Minute})
+		must(t, err)
+		if conn, err := d.Once(t.Context()); err != nil {
+			t.Errorf("%s: %v", password, err)
+		} else {
+			Discard(conn)
+		}
+	}
+}
