@@ -33,6 +33,9 @@ func inTurn[T any](all []T, round int) []T {
 		}
 		order[i] = all[(round+offset)%n]
 	}
+	if n%2 == 1 && round%2 == 0 { // an odd square needs its mirror image
+		slices.Reverse(order)
+	}
 	return order
 }
 

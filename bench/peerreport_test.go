@@ -63,7 +63,7 @@ func TestAShortRaceIsNotJudged(t *testing.T) {
 }
 
 func TestNoProgramKeepsFollowingTheSame(t *testing.T) {
-	for _, all := range []string{"abcd", "abcdef", "abcdefg"} {
+	for _, all := range []string{"abc", "abcd", "abcde", "abcdef", "abcdefg"} {
 		follows := map[string]int{}
 		for round := 1; round <= 5; round++ {
 			order := inTurn([]byte(all), round)
