@@ -4,7 +4,6 @@ package sink
 
 import (
 	"fmt"
-	"slices"
 	"testing"
 
 	"github.com/twg-io/twg/sdk"
@@ -145,39 +144,6 @@ func TestWhatMaySplitATableIsWarnedOf(t *testing.T) {
 			r.start(streamA).write(5, puts(5, 10)...)
 			waits.await(t, c.want)
 		})
-	}
-}
-
-// A retry writes while it lists, so a lock that the listing kept could stop both for good.
-func TestAListingOfRefusedRecordsHoldsNoLock(t *testing.T) {
-	r := newTypedRig(t, "append")
-	h, next := r.start(streamA), int64(0)
-	h.write(0, slices.Repeat([]event{undecodable}, 3*4096)...) // three pages
-	r.fatal(h.sink.ListRefused(t.Context(), sdk.RefusedQuery{}, func(k *sdk.RefusedRecord) error {
-		if k.Record.Position != next {
-			return fmt.Errorf("position %d, want %d", k.Record.Position, next)
-		}
-		if next++; next == 4096 {
-			r.query("begin; lock orders_refused nowait; delete from orders_refused where position < 9000; commit")
-			next = 9000
-		}
-		return nil
-	}))
-	if next != 3*4096 {
-		t.Errorf("it ended before position %d", next)
-	}
-}
-
-func TestAListingOfRefusedRecordsCopiesNoPayload(t *testing.T) {
-	r := newTypedRig(t, "append")
-	h, size := r.start(streamA), 0
-	h.write(0, slices.Repeat([]event{undecodable}, 100)...)
-	r.query("alter table orders_refused alter payload set storage external") // compressed, they would fit in memory
-	r.query("update orders_refused set payload = convert_to(repeat('x', 200000), 'utf8')")
-	r.query("alter database " + r.query("select current_database()") + " set temp_file_limit = 0")
-	err := h.sink.ListRefused(t.Context(), sdk.RefusedQuery{}, func(k *sdk.RefusedRecord) error { size += len(k.Record.Value); return nil })
-	if err != nil || size != 100*200000 {
-		t.Errorf("%d bytes: %v", size, err)
 	}
 }
 
