@@ -50,6 +50,9 @@ func (t *Tables) heed(o sdk.Outcome, wasWhole bool) sdk.Outcome {
 	return o
 }
 
+// SinksReason is o's reason for a caller that does not send the span again.
+func SinksReason(o sdk.Outcome) string { return strings.TrimSuffix(o.Reason, comesWhole) }
+
 // Routine reports that a retryable outcome is no sign of a failing sink: the sink
 // may only have asked for payloads, or was not sent the span for want of a schema.
 func Routine(o sdk.Outcome) bool {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/twg-io/twg/host/pipeline"
 	"github.com/twg-io/twg/host/recordid"
+	"github.com/twg-io/twg/host/typed"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -24,11 +25,16 @@ func Resend(ctx context.Context, cfg pipeline.Config, r *Record, patience time.D
 	ctx, cancel := within(ctx, patience)
 	defer cancel()
 	store := storeOf(cfg)
+	if store != nil {
+		if err := store.checkSkipped(ctx, r); err != nil {
+			return err
+		}
+	}
+	if err := rehearse(ctx, cfg, r); err != nil {
+		return err
+	}
 	if store == nil {
 		return send(ctx, cfg, r, sdk.Epoch{})
-	}
-	if err := store.checkSkipped(ctx, r); err != nil {
-		return err
 	}
 	epoch, err := store.acquire(ctx, r.Stream())
 	if err != nil {
@@ -123,6 +129,6 @@ func verdict(r sdk.Receipt) error {
 	case len(o.Rejected) > 0:
 		return fmt.Errorf("the sink still refuses it: %s", o.Rejected[0].Reason)
 	default:
-		return fmt.Errorf("the sink did not take it (%s): %s; try again", o.Kind, o.Reason)
+		return fmt.Errorf("the sink did not take it (%s): %s; try again once that has changed", o.Kind, typed.SinksReason(o))
 	}
 }
