@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -87,25 +86,23 @@ func (c *resetCmd) plan(ctx context.Context, in *intervention, store sdk.OffsetS
 	}
 	c.start.describe(in, offers)
 	err = in.read(ctx, in.p, func(ctx context.Context) (err error) {
-		steps, err = reset.Plan(ctx, store, offers, c.start.in)
-		return cmp.Or(err, c.nameLeftOut(ctx, in, offers))
+		if steps, err = reset.Plan(ctx, store, offers, c.start.in); err != nil {
+			return err
+		}
+		return c.nameLeftOut(ctx, in, steps)
 	})
 	return steps, err
 }
 
 // nameLeftOut warns of matching streams that the sink knows and the source has not offered.
-func (c *resetCmd) nameLeftOut(ctx context.Context, in *intervention, offers []reset.Offer) error {
+func (c *resetCmd) nameLeftOut(ctx context.Context, in *intervention, steps []reset.Step) error {
 	store, ok := in.cfg.Sink.(sdk.RecoveryStore)
 	if !ok {
 		return nil
 	}
-	offered, matches := map[streamName]bool{}, streamPattern(c.Stream)
-	for _, o := range offers {
-		offered[nameOf(o.Stream).short()] = true
-	}
-	known, err := store.Streams(ctx)
-	if left := slices.DeleteFunc(known, func(s sdk.Stream) bool { return !matches(s) || offered[nameOf(s).short()] }); len(left) > 0 {
-		in.say("NOT reset: %s that the source has not offered (gone, or read by a running host), such as %s", groupedCount(int64(len(left)), "stream"), left[0])
+	left, err := reset.LeftOut(ctx, store, steps, streamPattern(c.Stream))
+	if len(left) > 0 {
+		in.say("NOT reset: %s that the source has not offered (gone, rotated away, or read by a running host), such as %s. Their rows stay.", groupedCount(int64(len(left)), "stream"), left[0])
 	}
 	return err
 }

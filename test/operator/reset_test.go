@@ -110,6 +110,23 @@ func TestResetNamesWhatItLeavesOut(t *testing.T) {
 	w.want("a b c c")
 }
 
+func TestResetNamesARotationThatItLeavesOut(t *testing.T) {
+	w := newWorld(t, from(logFile, table))
+	w.append("app.log", "a\n")
+	w.catchUpCalmly()
+	w.sh("mv app.log app.log.1 && echo b > app.log", 0)
+	w.catchUpCalmly()
+	if out := w.sh(resetAll+" --yes && "+resetAll+" --yes", 0, "reset 2 streams"); strings.Contains(out, "NOT reset") {
+		t.Error(out)
+	}
+	w.sh("rm app.log.1 && "+resetAll+" --delete --yes", 0, "NOT reset: 1 stream", "such as app.log/0", "deleted 1 row")
+	w.catchUpCalmly()
+	w.want("a b")
+	if out := w.sh("twg raw prune --below 99 p.hcl && "+resetAll+" --yes", 0); strings.Contains(out, "NOT reset") {
+		t.Error(out)
+	}
+}
+
 func TestResetRepeatsARotatedFile(t *testing.T) {
 	w := newWorld(t, from(logFile, lake))
 	w.append("app.log", "a\nb\n")
