@@ -19,6 +19,8 @@ type interventionFlags struct {
 	Yes            bool          `help:"Do not ask."`
 	ConnectTimeout time.Duration `help:"Give up if the source or the sink has not answered for this long; 0: never." default:"1m"`
 	File           string        `arg:"" help:"Pipeline file; - reads standard input."`
+
+	mayBeFirst bool // see lakeGuard
 }
 
 // intervention is one pipeline with its gating sink, and perhaps its source.
@@ -31,7 +33,7 @@ type intervention struct {
 
 // intervene starts the plugins, which contact nobody yet, and calls do.
 func (c *interventionFlags) intervene(ctx context.Context, a *app, also parts, do func(*intervention) error) error {
-	flags := storeFlags{Pipeline: c.Pipeline, ConnectTimeout: c.ConnectTimeout, File: c.File}
+	flags := storeFlags{Pipeline: c.Pipeline, ConnectTimeout: c.ConnectTimeout, File: c.File, mayBeFirst: c.mayBeFirst}
 	f, err := flags.openStores(ctx, a, also)
 	if err != nil {
 		return err

@@ -5,9 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
 	"time"
 
 	"github.com/twg-io/twg/plugins/parquet/disk"
+	"github.com/twg-io/twg/plugins/parquet/lanes"
 	"github.com/twg-io/twg/plugins/parquet/repair"
 	"github.com/twg-io/twg/plugins/parquet/tablelog"
 )
@@ -17,6 +21,24 @@ type lakeCmd struct {
 	Repair lakeRepairCmd `cmd:"" help:"Make the files of an earlier twg readable for Spark and every other reader."`
 }
 
+// openLake refuses the folder of a raw directory's bookkeeping, whose files would be called damaged.
+func openLake(path string) (disk.Dir, error) {
+	if isBookkeeping(path) {
+		return nil, usageError("%s has a sink's bookkeeping: name the directory above it", path)
+	}
+	dir, err := disk.Default(path, false)
+	if err != nil {
+		return nil, usageError("%w; name the dir of a parquet sink", err)
+	}
+	return dir, nil
+}
+
+func isBookkeeping(path string) bool {
+	abs, _ := filepath.Abs(path)
+	beside, _ := fs.Glob(os.DirFS(filepath.Dir(abs)), "[0-9]*.parquet")
+	return filepath.Base(abs) == lanes.Dir && len(beside) > 0
+}
+
 type lakeRepairCmd struct {
 	Dir    string `arg:"" help:"The dir of a parquet sink. A host may be writing to it."`
 	DryRun bool   `help:"Replace nothing, and say how many files need it."`
@@ -24,9 +46,9 @@ type lakeRepairCmd struct {
 }
 
 func (c *lakeRepairCmd) Run(ctx context.Context, a *app) error {
-	dir, err := disk.Default(c.Dir, false)
+	dir, err := openLake(c.Dir)
 	if err != nil {
-		return usageError("%w; name the dir of a parquet sink", err)
+		return err
 	}
 	defer dir.Close()
 	report, err := repair.Run(ctx, dir, repair.Options{DryRun: c.DryRun, Progress: fileProgress(a.stderr)})

@@ -28,9 +28,9 @@ func (c *lakeMergeCmd) Run(ctx context.Context, a *app) error {
 	if err != nil {
 		return usageError("%w", err)
 	}
-	root, err := disk.Default(c.Dir, false)
+	root, err := openLake(c.Dir)
 	if err != nil {
-		return usageError("%w; name the dir of a parquet sink", err)
+		return err
 	}
 	defer root.Close()
 	report, err := mergeInTurn(ctx, a, root, opt)

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/twg-io/twg/host/config"
-	"github.com/twg-io/twg/host/recovery"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -65,7 +64,7 @@ func (c *rawPruneCmd) limits(now time.Time) (below int64, older time.Time, err e
 	return below, older, nil
 }
 
-func (c *rawPruneCmd) check(ctx context.Context, f *storeFile, p *checkedPipeline, store sdk.RecoveryStore) error {
+func (c *rawPruneCmd) check(ctx context.Context, f *storeFile, p *checkedPipeline, store sdk.RecoveryStore) (sdk.RecoveryStore, error) {
 	return f.checkSecondaries(ctx, p, store, func(sink string, err error) error {
 		if c.EvenIfMissing {
 			f.log.Warn("a secondary sink does not say what it holds; what it has lost is not counted", "sink", sink, "error", err)
@@ -73,40 +72,6 @@ func (c *rawPruneCmd) check(ctx context.Context, f *storeFile, p *checkedPipelin
 		}
 		return fmt.Errorf("nothing was deleted, since secondary sink %q does not say what it holds: %w; make sure it is reachable, or add --unchecked to go by what it has confirmed", sink, err)
 	})
-}
-
-// checkSecondaries asks the secondaries what they hold, before raw deletes rows: what
-// one has lost since it confirmed it is in raw only. unanswered judges a failure.
-func (f *storeFile) checkSecondaries(ctx context.Context, p *checkedPipeline, store sdk.RecoveryStore, unanswered func(sink string, err error) error) error {
-	for _, s := range p.secondaries() {
-		if !s.plugin.caps.OwnCoverage {
-			continue
-		}
-		if err := f.read(ctx, p, func(ctx context.Context) error { // or the secondary would be blamed for raw's failure
-			_, _, err := sdk.ListStreams(ctx, store, sdk.StreamQuery{Limit: 1})
-			return err
-		}); err != nil {
-			return err
-		}
-		sink, err := f.launcher.sink(ctx, s.plugin)
-		if err != nil {
-			return cannotRun(p, s.plugin, err)
-		}
-		check := recovery.Checker(store, s.Name, sink, s.plugin.caps, func(text string) { f.log.Error("ALARM: " + text) })
-		limited, cancel := f.limited(ctx)
-		_, err = check(limited)
-		cancel()
-		switch {
-		case err == nil:
-		case ctx.Err() != nil:
-			return errInterrupted
-		default:
-			if err := unanswered(s.Name, err); err != nil {
-				return &exitError{exitEnvironment, f.about(p, err)}
-			}
-		}
-	}
-	return nil
 }
 
 func (c *rawPruneCmd) Run(ctx context.Context, a *app) error {
@@ -132,7 +97,7 @@ func (c *rawPruneCmd) Run(ctx context.Context, a *app) error {
 		store = draftOf(store)
 	}
 	if !c.Unchecked {
-		if err := c.check(ctx, f, p, store); err != nil {
+		if store, err = c.check(ctx, f, p, store); err != nil {
 			return err
 		}
 	}

@@ -19,6 +19,8 @@ type storeFlags struct {
 	Stream         string        `help:"Only streams whose topic or topic/partition matches; * stands for any text, ? for one character." placeholder:"PATTERN"`
 	ConnectTimeout time.Duration `help:"Give up if the store has not answered for this long; 0: never." default:"30s"`
 	File           string        `arg:"" help:"Pipeline file; - reads standard input."`
+
+	mayBeFirst bool // see lakeGuard
 }
 
 // storeFile is a file whose stores are open.
@@ -62,8 +64,9 @@ func (f *storeFlags) openStores(ctx context.Context, a *app, also parts) (*store
 	onKill(l.kill)
 	hiding := *a
 	hiding.stdout = hidingWriter{a.stdout, c.config.Secrets}
-	return &storeFile{checkedFile: c, launcher: l, app: &hiding, timeout: f.ConnectTimeout,
-		log: log, stopWaitLog: logPluginWaits(ctx, log, l, c.config.Secrets)}, nil
+	out := &storeFile{checkedFile: c, app: &hiding, timeout: f.ConnectTimeout, log: log, stopWaitLog: logPluginWaits(ctx, log, l, c.config.Secrets)}
+	out.launcher = lakeGuard{l, out, f.mayBeFirst}
+	return out, nil
 }
 
 func (f *storeFile) close() {
@@ -106,6 +109,9 @@ func hasStore(p *checkedPipeline) bool {
 // store starts the plugin of the sink that gates. No session is opened.
 func (f *storeFile) store(ctx context.Context, p *checkedPipeline) (sdk.RecoveryStore, error) {
 	gate := p.gate()
+	if gate.typed() {
+		return nil, usageError("pipeline %q: sink %q is typed, and has no raw records to prune or to rebuild from", p.Name, gate.Name)
+	}
 	if gate.plugin.caps.NoWindows {
 		return nil, usageError("pipeline %q: sink %q (%s) has no store to query: it lacks the capability windows", p.Name, gate.Name, gate.Plugin)
 	}

@@ -108,6 +108,7 @@ func (c *recoverCmd) Run(ctx context.Context, a *app) error {
 	if err != nil {
 		return err
 	}
+	c.mayBeFirst = true
 	f, err := c.openStores(ctx, a, func(_ *config.Pipeline, s *config.Sink) bool { return s != nil && c.chooses(s) })
 	if err != nil {
 		return err

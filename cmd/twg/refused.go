@@ -25,7 +25,7 @@ type refusedFlags struct {
 	Pipeline       string        `help:"Only this pipeline of the file." placeholder:"NAME"`
 	Sink           string        `help:"Only this sink." placeholder:"NAME"`
 	JSON           bool          `help:"Print JSON."`
-	ConnectTimeout time.Duration `help:"Give up if a sink has not answered for this long; 0: never." default:"30s"`
+	ConnectTimeout time.Duration `help:"Give up if a sink has not answered for this long; 0: never. A retry that has connected waits as long as a host would." default:"30s"`
 	File           string        `arg:"" help:"Pipeline file; - reads standard input."`
 }
 

@@ -32,6 +32,7 @@ func (c *resetCmd) Run(ctx context.Context, a *app) (err error) {
 	if c.Stream == "" {
 		return usageError("--stream is empty; '*' stands for all streams")
 	}
+	c.mayBeFirst = !c.Delete
 	asked := func(p *config.Pipeline, s *config.Sink) bool { return theSource(p, s) || s != nil && c.Delete }
 	return c.intervene(ctx, a, asked, func(in *intervention) error { return c.reset(ctx, in) })
 }

@@ -42,7 +42,7 @@ func earlierStanding(ctx context.Context, in *intervention, store sdk.RecoverySt
 	unanswered := func(sink string, err error) error {
 		return fmt.Errorf("nothing was reset, since secondary sink %q does not say what it holds: %w; make sure it is reachable, or leave --delete out", sink, err)
 	}
-	if err := in.checkSecondaries(ctx, in.p, store, unanswered); err != nil {
+	if store, err = in.checkSecondaries(ctx, in.p, store, unanswered); err != nil {
 		return nil, err
 	}
 	err = in.read(ctx, in.p, func(ctx context.Context) (err error) {

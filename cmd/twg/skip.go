@@ -33,6 +33,7 @@ func (c *skipCmd) Run(ctx context.Context, a *app) error {
 	case *c.Position < 0 || *c.Position >= sdk.MaxPosition:
 		return usageError("--position %d: a position must be between 0 and %d", *c.Position, sdk.MaxPosition-1)
 	}
+	c.mayBeFirst = true
 	return c.intervene(ctx, a, theSource, func(in *intervention) error { return c.skip(ctx, in) })
 }
 
@@ -47,7 +48,9 @@ func (c *skipCmd) skip(ctx context.Context, in *intervention) error {
 		return err
 	}
 	path, err := skip.Skip(ctx, in.cfg, skip.Request{Stream: c.Stream, Incarnation: c.Incarnation, Position: *c.Position, Dir: c.Dir, Patience: c.ConnectTimeout})
-	if err != nil {
+	if err != nil && ctx.Err() != nil {
+		return fmt.Errorf("%w; run the same command again", errInterrupted)
+	} else if err != nil {
 		return in.about(in.p, fmt.Errorf("skip %s: %w", record, err))
 	}
 	in.say("saved %s\nskipped %s; twg run continues after it", path, record)
@@ -83,6 +86,8 @@ func (c *skipCmd) send(ctx context.Context, in *intervention, r *skip.Record) er
 	switch err := skip.Resend(ctx, in.cfg, r, c.ConnectTimeout); {
 	case errors.Is(err, skip.ErrHeld):
 		in.say("%v; nothing was sent", err)
+	case err != nil && ctx.Err() != nil:
+		return fmt.Errorf("%w, and the record may have been written; keep %s until the same command has succeeded", errInterrupted, c.Resend)
 	case err != nil:
 		return in.about(in.p, fmt.Errorf("send %s again: %w", record, err))
 	case len(in.p.secondaries()) > 0 && len(in.p.Contracts) > 0:

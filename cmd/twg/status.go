@@ -19,7 +19,7 @@ type statusCmd struct {
 // among it: asking would mean to join the source's group, and to take streams
 // from those who run.
 func (c *statusCmd) Run(ctx context.Context, a *app) error {
-	a.offline = true
+	a.offline, c.mayBeFirst = true, true
 	f, err := c.openStores(ctx, a, nil)
 	if err != nil {
 		return err

@@ -94,7 +94,7 @@ func prunedWorld(t *testing.T) *world {
 
 func TestADryPruneRecordsNoLoss(t *testing.T) {
 	w := prunedWorld(t)
-	w.sh("mv lake away && twg raw prune --below 3 --dry-run p.hcl", 0, "no longer holds 3 positions", "Would delete 0 rows")
+	w.sh("mv lake away && mkdir lake && twg raw prune --below 3 --dry-run p.hcl", 0, "no longer holds 3 positions", "Would delete 0 rows")
 	w.sh("twg status p.hcl", 0, "Nothing is missing")
 }
 

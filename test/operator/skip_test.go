@@ -30,7 +30,7 @@ func TestSkipRefusedRecordsAndSendThemAgain(t *testing.T) {
 			w := refusing(t, s, "a", "bad1", "c", "bad2")
 			skip := w.suggested(w.sh(catchUp, 1, "picky"))
 			first := w.suggested(w.sh("echo y | "+skip, 0, "Go on?"))
-			w.sh(skip+" --yes", 1, "past it already")
+			w.sh(skip+" --yes", 1, "past it already", "an earlier twg skip")
 			second := w.suggested(w.sh(w.suggested(w.sh(catchUp, 1))+" --yes", 0))
 			w.source.add("e")
 			w.sh(catchUp, 0)
@@ -77,7 +77,8 @@ func TestSkipALongLineAndPruneBeyondIt(t *testing.T) {
 	w.want("a c d")
 	w.sh("twg raw prune --below 9999999 p.hcl", 0)
 	w.sh(resend+" --yes", 1, "pruned")
-	w.sh("rm -r lake && "+resend+" --yes", 1, "has not skipped")
+	w.sh("rm -r lake && "+resend+" --yes", 3, "does not exist")
+	w.sh("mkdir lake && "+resend+" --yes", 1, "has not skipped")
 }
 
 func TestSkipALongLineInARotatedLog(t *testing.T) {

@@ -24,4 +24,5 @@ func TestAResendThatWouldGiveNoRowCanBeRepeated(t *testing.T) {
 	if got := w.ask("select sum(amount) || ' ' || (select count(*) from orders_refused) from orders"); got != "6 0" {
 		t.Errorf("sum and refused records: %s", got)
 	}
+	w.sh("twg raw prune --below 1 p.hcl", 2, "is typed")
 }
