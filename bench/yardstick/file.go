@@ -41,7 +41,7 @@ func (l *files) open() error {
 		return nil
 	}
 	l.writer = parquet.NewWriter(f, schema,
-		parquet.Compression(&zstd.Codec{Level: zstd.SpeedFastest, Concurrency: 1}),
+		parquet.Compression(&zstd.Codec{Level: zstd.SpeedFastest}),
 		parquet.PageBufferSize(512<<10), parquet.WriteBufferSize(1<<20), parquet.DataPageStatistics(false),
 		parquet.SkipPageBounds("key"), parquet.SkipPageBounds("value"),
 		parquet.SkipPageBounds("headers", "list", "element", "name"), parquet.SkipPageBounds("headers", "list", "element", "value"))
