@@ -6,9 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"log/slog"
 	"os"
 	"path/filepath"
 
+	"github.com/twg-io/twg/host/config"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -16,24 +18,34 @@ import (
 // directory and believing it: an empty one looks like a sink that has lost everything.
 type lakeGuard struct {
 	launcher
-	file *storeFile
+	log     *slog.Logger
+	secrets *config.Secrets
 	// mayBeFirst: the command is of use before a pipeline's first run, and only warns.
 	mayBeFirst bool
 }
 
-var errNoLake = errors.New("does not exist")
+var errNoLake = errors.New("start the command where the hosts run, and after their first run with this sink")
 
 func (g lakeGuard) sink(ctx context.Context, p *checkedPlugin) (sdk.Sink, error) {
-	switch dir := dirToCreate(p); {
-	case dir != "" && g.mayBeFirst:
-		g.file.log.Warn("a sink's dir does not exist, and is created empty; if the pipeline has run before, remove it and start where its hosts do", "dir", dir)
-	case dir != "":
-		return nil, fmt.Errorf("its dir %s %w (start the command where the hosts run, and after their first run)", g.file.config.Secrets.Hide(dir), errNoLake)
+	if !g.mayBeFirst {
+		if err := g.check(p); err != nil {
+			return nil, err
+		}
+	} else if dir := dirToCreate(p); dir != "" {
+		g.log.Warn("a sink's dir does not exist, and is created empty; if the hosts have it elsewhere, remove this one and start where they do", "dir", dir)
 	}
 	return g.launcher.sink(ctx, p)
 }
 
-// dirToCreate is the absolute path of the directory that a parquet sink would create, if any.
+func (g lakeGuard) check(p *checkedPlugin) error {
+	if dir := dirToCreate(p); dir != "" {
+		return fmt.Errorf("its dir %s does not exist (%w)", g.secrets.Hide(dir), errNoLake)
+	}
+	return nil
+}
+
+// dirToCreate names the directory that a parquet sink would create, if any. It is not
+// cleaned: that would undo the hiding of a secret, and take .. past a link.
 func dirToCreate(p *checkedPlugin) string {
 	var set struct {
 		Dir    string
@@ -42,9 +54,11 @@ func dirToCreate(p *checkedPlugin) string {
 	if p.name != "parquet" || json.Unmarshal(p.settings.JSON(), &set) != nil || set.Create != nil && !*set.Create {
 		return ""
 	}
-	dir, _ := filepath.Abs(set.Dir)
-	if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Stat(filepath.Clean(set.Dir)); !errors.Is(err, fs.ErrNotExist) {
 		return ""
 	}
-	return dir
+	if cwd, err := os.Getwd(); err == nil && !filepath.IsAbs(set.Dir) {
+		return cwd + "/" + set.Dir
+	}
+	return set.Dir
 }

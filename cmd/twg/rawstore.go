@@ -26,7 +26,7 @@ type storeFlags struct {
 // storeFile is a file whose stores are open.
 type storeFile struct {
 	*checkedFile
-	launcher launcher
+	launcher lakeGuard
 	// app is the command's, with secrets hidden in what it prints: a topic's
 	// name may be one.
 	app         *app
@@ -64,9 +64,8 @@ func (f *storeFlags) openStores(ctx context.Context, a *app, also parts) (*store
 	onKill(l.kill)
 	hiding := *a
 	hiding.stdout = hidingWriter{a.stdout, c.config.Secrets}
-	out := &storeFile{checkedFile: c, app: &hiding, timeout: f.ConnectTimeout, log: log, stopWaitLog: logPluginWaits(ctx, log, l, c.config.Secrets)}
-	out.launcher = lakeGuard{l, out, f.mayBeFirst}
-	return out, nil
+	return &storeFile{checkedFile: c, launcher: lakeGuard{l, log, c.config.Secrets, f.mayBeFirst}, app: &hiding, timeout: f.ConnectTimeout,
+		log: log, stopWaitLog: logPluginWaits(ctx, log, l, c.config.Secrets)}, nil
 }
 
 func (f *storeFile) close() {

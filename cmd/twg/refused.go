@@ -80,7 +80,10 @@ func (c *refusedFlags) sinksOf(f *storeFile) (out []refusedStore, _ error) {
 			case !c.chooses(p.Pipeline, s.Sink):
 			case s.plugin.caps.RefusedIn != "":
 				unreadable = append(unreadable, fmt.Errorf("sink %q cannot read its refused records back; query %s", s.Name, s.plugin.caps.RefusedIn))
-			case listsRefused(s):
+			case !listsRefused(s):
+			case f.launcher.check(s.plugin) != nil:
+				unreadable = append(unreadable, fmt.Errorf("sink %q: %w", s.Name, f.launcher.check(s.plugin)))
+			default:
 				out = append(out, refusedStore{f, p, s})
 			}
 		}
@@ -91,6 +94,8 @@ func (c *refusedFlags) sinksOf(f *storeFile) (out []refusedStore, _ error) {
 			fmt.Fprintln(f.app.stderr, "left out:", err)
 		}
 		return out, nil
+	case errors.Is(errors.Join(unreadable...), errNoLake):
+		return nil, &exitError{exitEnvironment, errors.Join(unreadable...)}
 	case len(unreadable) > 0:
 		return nil, usageError("%w", errors.Join(unreadable...))
 	case c.Sink != "":

@@ -90,17 +90,13 @@ func (c *resetCmd) plan(ctx context.Context, in *intervention, store sdk.OffsetS
 		if steps, err = reset.Plan(ctx, store, offers, c.start.in); err != nil {
 			return err
 		}
-		return c.nameLeftOut(ctx, in, steps)
+		return c.nameLeftOut(ctx, in, store, steps)
 	})
 	return steps, err
 }
 
 // nameLeftOut warns of matching streams that the sink knows and the source has not offered.
-func (c *resetCmd) nameLeftOut(ctx context.Context, in *intervention, steps []reset.Step) error {
-	store, ok := in.cfg.Sink.(sdk.RecoveryStore)
-	if !ok {
-		return nil
-	}
+func (c *resetCmd) nameLeftOut(ctx context.Context, in *intervention, store sdk.OffsetStore, steps []reset.Step) error {
 	left, err := reset.LeftOut(ctx, store, steps, streamPattern(c.Stream))
 	if len(left) > 0 {
 		in.say("NOT reset: %s that the source has not offered (gone, rotated away, or read by a running host), such as %s. Their rows stay.", groupedCount(int64(len(left)), "stream"), left[0])

@@ -23,7 +23,11 @@ func (f *storeFile) openTrail(ctx context.Context, p *checkedPipeline, s checked
 	t := &openTrail{refusedStore: refusedStore{f, p, s}}
 	t.Trail, t.Cases = p.trail(s.Sink), trail.Cases{}
 	t.Judged = func(sdk.Stream, int64) bool { return false }
-	if t.link, err = p.link(ctx, f.launcher, s, f.log); err != nil {
+	var l launcher = f.launcher
+	if !p.Follows(s.Sink) { // hosts create its dir only for the first record that they hold
+		l = f.launcher.launcher
+	}
+	if t.link, err = p.link(ctx, l, s, f.log); err != nil {
 		return nil, err
 	}
 	t.link.Patience = f.timeout

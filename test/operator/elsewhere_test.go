@@ -3,6 +3,8 @@
 package operator
 
 import (
+	"fmt"
+	"os"
 	"path/filepath"
 	"testing"
 )
@@ -56,4 +58,64 @@ func TestLakeCommandsLeaveTheBookkeepingAlone(t *testing.T) {
 	w.sh("twg lake merge lake/_twg", 2, "name the directory above it")
 	w.sh("cd lake/_twg && twg lake repair .", 2, "name the directory above it")
 	w.sh("mv lake _twg && twg lake merge _twg", 0)
+}
+
+func TestADirIsFoundFromALinkedWorkingDirectory(t *testing.T) {
+	w := newWorld(t, from(topic, lake))
+	w.source.add("a")
+	w.sh(`mkdir -p releases/1 && ln -s releases/1 current && sed -i 's|dir = .*|dir = "../lake"|' p.hcl && cp p.hcl current`, 0)
+	w.sh("cd current && "+catchUp+" && twg raw prune --below 1 p.hcl", 0, "Deleted 1 row")
+}
+
+// typedLakes writes p.hcl with a pipeline for each dir, which reads the file of that name.
+func typedLakes(w *world, attributes string, dirs ...string) {
+	text := fmt.Sprintf(ordersContract, 0)
+	for _, dir := range dirs {
+		text += fmt.Sprintf(typedLake, dir, w.dir, attributes)
+	}
+	w.must(os.WriteFile(filepath.Join(w.dir, "p.hcl"), []byte(text), 0o600))
+}
+
+const typedLake = `pipeline %[1]q {
+  contract = "orders"
+  source "file-source" {
+    config {
+      cluster = "c"
+      path    = %[2]q
+      pattern = "%[1]s*.log"
+    }
+  }
+  sink "parquet" "db" {
+    config {
+      dir  = %[1]q
+      mode = "append"
+    }
+  }
+  %[3]s
+}
+`
+
+func TestALakeThatHasNotRunHidesNoRefusedRecord(t *testing.T) {
+	w := newWorld(t, from(logFile, lake))
+	typedLakes(w, "", "old")
+	w.append("old.log", order(1, -1)+"\n")
+	w.sh("twg refused list p.hcl", 3, "old does not exist")
+	w.sh(catchUp, 0)
+	typedLakes(w, "", "old", "new")
+	w.sh("twg refused list p.hcl && test ! -e new", 0, "old.log/0@0", "left out", "new does not exist")
+}
+
+func TestATrailThatHasHeldNothingHoldsUpNoRetry(t *testing.T) {
+	w := newWorld(t, from(logFile, lake))
+	typedLakes(w, "on_reject = \"hold\"\nsink \"parquet\" \"trail\" {\nrole = \"audit\"\nconfig {\ndir = \"trail\"\nmode = \"append\"\n}\n}", "a")
+	w.append("a.log", order(1, 1)+"\n")
+	w.sh(catchUp+" && test ! -e trail && twg refused retry p.hcl && rm -r trail && twg audit p.hcl", 0)
+}
+
+func TestResetOfATypedLakeNamesWhatItLeavesOut(t *testing.T) {
+	w := newWorld(t, from(logFile, lake))
+	typedLakes(w, "", "a")
+	w.append("a1.log", order(1, 1)+"\n")
+	w.append("a2.log", order(2, 2)+"\n")
+	w.sh(catchUp+" && rm a1.log && "+resetAll+" --yes", 0, "NOT reset: 1 stream", "such as a1.log/0")
 }

@@ -108,6 +108,7 @@ func TestResetNamesWhatItLeavesOut(t *testing.T) {
 	w.sh("rm gone.log && "+resetAll+" --start 2 --yes", 0, "NOT reset: 1 stream", "such as gone.log/0", "reset 1 stream;")
 	w.catchUpCalmly()
 	w.want("a b c c")
+	w.sh("twg raw prune --below 99 p.hcl && "+resetAll+" --yes", 0, "NOT reset: 1 stream") // a running host may have it
 }
 
 func TestResetNamesARotationThatItLeavesOut(t *testing.T) {
