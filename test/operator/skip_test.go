@@ -4,6 +4,7 @@ package operator
 
 import (
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 )
@@ -149,6 +150,29 @@ func TestSkipKilledBetweenSavingAndPassing(t *testing.T) {
 	w.want("a c")
 	if len(w.saved()) != 1 {
 		t.Errorf("saved %v", w.saved())
+	}
+}
+
+func TestAnInterruptedSkipSaysWhatToDo(t *testing.T) {
+	w := newWorld(t, from(logFile, table))
+	w.append("app.log", "a\nb\n")
+	w.sh("twg skip --stream app.log/0 --position 0 --yes p.hcl", 0)
+	w.sql(`create function hold() returns trigger language plpgsql as 'begin perform pg_advisory_xact_lock(14); return new; end';
+		create trigger hold before insert or update on coverage for each row execute function hold();
+		select pg_advisory_lock(14)`)
+	for want, args := range map[string][]string{
+		"run the same command again": {"skip", "--stream=app.log/0", "--position=2", "--yes", "p.hcl"},
+		"may have been written":      {"skip", "--resend=" + w.saved()[0], "--yes", "p.hcl"},
+	} {
+		w.sql("select pg_terminate_backend(pid, 60000) from pg_locks where objid = 14 and not granted")
+		h := w.start(args...)
+		h.Eventually("its write", func() (held bool) {
+			w.must(w.sinks[0].conn.QueryRow(t.Context(), "select count(*) > 0 from pg_locks where objid = 14 and not granted").Scan(&held))
+			return held
+		})
+		if w.must(h.Cmd.Process.Signal(os.Interrupt)); h.End() != 1 || !strings.Contains(h.Said(), want) {
+			t.Errorf("%s does not fail with %q:\n%s", args, want, h.Said())
+		}
 	}
 }
 
