@@ -54,7 +54,7 @@ func TestPeersTakeTurns(t *testing.T) {
 	if err := a.measureRates(t.Context(), f); err != nil {
 		t.Fatal(err)
 	}
-	if got, want := strings.Join(started, " "), "twg twg-again lossy twg lossy twg twg-again"; got != want {
+	if got, want := strings.Join(started, " "), "twg twg-again lossy twg twg-again twg lossy"; got != want {
 		t.Errorf("started %s, want %s", got, want)
 	}
 	var report strings.Builder
