@@ -129,7 +129,7 @@ func TestAMissingStandbyIsNamed(t *testing.T) {
 func TestAHungProxyIsNamedAndGivenUp(t *testing.T) {
 	t.Parallel()
 	r, p := newRig(t, shared), newProxy(t, shared.Addr())
-	r.dsn, r.set = p.dsn(r.dsn), `,"statement_timeout":"11s"`
+	r.dsn, r.set = p.dsn(r.dsn), `,"statement_timeout":"15s"` // several looks after the first report
 	ses := r.open(r.sink())
 	p.set(func() { p.hung = p.conns })
 	ses.send(batchOf(t, piece{stream: streamA, next: 1}))
