@@ -84,7 +84,7 @@ func (o *oldRows) describe(in *intervention) {
 		in.say("Nothing is deleted: the old rows stay, under the old incarnation.")
 		return
 	}
-	in.say("DELETES %s of the streams that are reset from sink %q for good, including those below the new beginning and those that are not read again. No other sink loses a row.", groupedCount(o.rows, "row"), in.p.gate().Name)
+	in.say("DELETES %s of the streams that are reset from sink %q for good, including those below the new beginning and those that the source no longer has. No other sink loses a row.", groupedCount(o.rows, "row"), in.p.gate().Name)
 	if o.kept > 0 {
 		in.say("The old rows of %s stay: they lie behind a hole, or in or after a file with rows of other streams.", groupedCount(o.kept, "position"))
 	}

@@ -32,7 +32,7 @@ func TestResetRepeatsAndDeletesWhatItSays(t *testing.T) {
 			w := newWorld(t, c.setup)
 			w.source.add("a", "b")
 			w.catchUpCalmly()
-			w.sh("echo no | "+resetAll+" --delete", 1, "DELETES 2 rows", "nothing was changed")
+			w.sh("echo no | "+resetAll+" --delete", 1, "DELETES 2 rows", "the source no longer has", "nothing was changed")
 			w.sh("echo yes | "+resetAll, 0, "~1: "+c.repeats, "Nothing is deleted")
 			w.catchUpCalmly()
 			w.want("a a b b")
