@@ -16,13 +16,14 @@ import (
 type recovering struct {
 	workerRecoverer
 	request recoverRequest
-	streams []sdk.Stream
+	first   *standing // before any takeover
 	stop    <-chan struct{}
 	worker  *recovery.Worker
 
 	// These are owned by run until it has returned.
-	windows int
-	final   *standing // by which it was done; what a host ingests later is not the request's
+	windows       int
+	lostTakeovers int
+	final         *standing // by which it was done; what a host ingests later is not the request's
 }
 
 // run works until nothing of the request is missing, or until three leases have
@@ -33,7 +34,7 @@ func (j *recovering) run(ctx context.Context) error {
 	o := recovery.Options{WindowRows: j.recovery.WindowRows, Within: coverage.Interval{From: j.request.from, Next: j.request.to}, RetrySetAside: j.request.retryRejected}
 	fails := 0
 	for quiet := time.Now(); j.worker.Futile() == nil; {
-		n, err := j.worker.Once(ctx, j.streams, o)
+		n, err := j.worker.Once(ctx, j.first.streams, o)
 		j.windows += n
 		if n > 0 {
 			quiet, fails = time.Now(), 0
@@ -59,6 +60,9 @@ func (j *recovering) run(ctx context.Context) error {
 // over reports whether the request is overdue, or done with the sink's agreement.
 func (j *recovering) over(ctx context.Context, overdue bool) (bool, error) {
 	s, err := j.standing(ctx, j.request)
+	if err == nil && j.orphanedAgain(s) {
+		return false, j.adoptAgain(ctx, s)
+	}
 	if err != nil || j.lacksAny(s) || !overdue && j.hasWindows(s) {
 		return overdue, err
 	}

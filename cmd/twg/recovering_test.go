@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"log/slog"
 	"strings"
@@ -21,7 +22,9 @@ var rebuiltStream = sdk.Stream{Cluster: "c", Topic: "t"}
 type rowless struct {
 	sdk.Sink
 	*ledger.Memory
-	held coverage.Set
+	held      coverage.Set
+	orphans   bool
+	failovers int
 	// asked is called before the secondary says what it holds, once it has been sent something.
 	asked func(context.Context, *rowless) error
 }
@@ -31,6 +34,21 @@ func (r *rowless) ingestUpTo(end int64) {
 		{Key: ledger.RawKey(rebuiltStream), Held: []coverage.Interval{{Next: end}}},
 		{Key: ledger.Key{Lane: "copy", Stream: rebuiltStream}, Floor: end},
 	}})
+}
+
+// failOver leaves a store that knows nothing of the secondary, which is empty.
+func (r *rowless) failOver() {
+	r.held, r.Memory = coverage.Set{}, ledger.NewMemory(ledger.Env{Now: time.Now, Random: rand.Read})
+	r.Apply(ledger.Change{Deltas: []ledger.Delta{{Key: ledger.RawKey(rebuiltStream), Held: []coverage.Interval{{Next: 10}}}}})
+}
+
+// Streams fails over between two rounds of work, if one is left.
+func (r *rowless) Streams(ctx context.Context) ([]sdk.Stream, error) {
+	if r.failovers > 0 && r.held.End() > 0 {
+		r.failovers--
+		r.failOver()
+	}
+	return r.Memory.Streams(ctx)
 }
 
 func (*rowless) Replay(_ context.Context, w sdk.Window, _ func(*sdk.Batch) error) ([]sdk.Span, error) {
@@ -63,10 +81,10 @@ func (rowlessWriter) Close(context.Context) error { return nil }
 
 func (r *rowless) recover(ctx context.Context) (recoverResult, error) {
 	return newRecoverer(recoverParts{
-		lane: "copy", raw: r, store: r.Memory, sink: r, caps: sdk.Capabilities{OwnCoverage: true, Durable: true}, attempts: 3,
+		lane: "copy", raw: r, store: r, sink: r, caps: sdk.Capabilities{OwnCoverage: true, Durable: true}, attempts: 3,
 		recovery: config.Recovery{WindowRows: 100, WindowDuration: time.Minute, LeaseTTL: time.Second, Budget: 1 << 20, Interval: time.Second},
 		limits:   sdk.DefaultLimits, log: slog.New(slog.DiscardHandler),
-	}).Recover(ctx, recoverRequest{streams: streamPattern(""), to: sdk.MaxPosition}, func(recoverResult) {})
+	}).Recover(ctx, recoverRequest{streams: streamPattern(""), to: sdk.MaxPosition, orphans: r.orphans}, func(recoverResult) {})
 }
 
 func TestTheLastCheckOfRecover(t *testing.T) {
@@ -95,5 +113,30 @@ func TestTheLastCheckOfRecover(t *testing.T) {
 				t.Errorf("%s: it ended %s after the signal", name, took-c.signalAfter)
 			}
 		})
+	}
+}
+
+func TestATakeoverThatAFailoverHasUndoneIsRepeated(t *testing.T) {
+	for failovers, fails := range []bool{false, false, false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			r := &rowless{orphans: true, failovers: failovers, asked: func(context.Context, *rowless) error { return nil }}
+			r.failOver()
+			got, err := r.recover(t.Context())
+			if fails != (err != nil) || !fails && (got.Left > 0 || r.held.End() != 10) {
+				t.Errorf("%d failovers: %+v, %v; the sink holds up to %d", failovers, got, err, r.held.End())
+			}
+		})
+	}
+}
+
+func TestWhatAHostAddsIsNotTakenOver(t *testing.T) {
+	first := &standing{index: map[sdk.Stream]int{rebuiltStream: 0}, raw: []*coverage.Set{{}}}
+	first.raw[0].AddHeld(coverage.Interval{Next: 10})
+	j := &recovering{request: recoverRequest{orphans: true}, first: first}
+	for from, want := range map[int64]bool{9: true, 10: false} {
+		l := laneStream{stream: rebuiltStream, liveFloor: 5, missing: []coverage.Interval{{From: from, Next: 20}}}
+		if got := j.orphanedAgain(&standing{lanes: []laneStanding{{streams: []laneStream{l}}}}); got != want {
+			t.Errorf("missing from %d: %t", from, got)
+		}
 	}
 }
