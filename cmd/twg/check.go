@@ -63,6 +63,7 @@ func (a *app) checkParts(ctx context.Context, name string, asked parts) (*checke
 		return nil, err
 	}
 	c, diags := config.Load(name, src, config.Env{LookupEnv: os.LookupEnv, ReadFile: os.ReadFile, Mode: fileMode, NoSecrets: a.Validate.NoSecrets})
+	a.loaded = append(a.loaded, c.Secrets)
 	f := &checkedFile{config: c, diags: diags}
 	l, err := a.newLauncher(a.pluginDir(c), a.newLogger(a.stderr, c.Secrets))
 	if err != nil {

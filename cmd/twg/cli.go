@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/alecthomas/kong"
+
+	"github.com/twg-io/twg/host/config"
 )
 
 // cli is the grammar of the command line.
@@ -49,6 +51,16 @@ type app struct {
 	// registry. The others wait for one up to connectTimeout.
 	offline        bool
 	connectTimeout time.Duration
+	// loaded has the secrets of each file that was read.
+	loaded []*config.Secrets
+}
+
+// hide replaces those secrets in text.
+func (a *app) hide(text string) string {
+	for _, secrets := range a.loaded {
+		text = secrets.Hide(text)
+	}
+	return text
 }
 
 // Main runs the command line and returns the exit code.
@@ -76,7 +88,8 @@ func Main(args []string, stdin io.Reader, stdout, stderr io.Writer, plugins laun
 	stdout = guardOutput(output{w: stdout, stop: sig.cancel})
 	stderr = guardOutput(output{w: stderr, stop: sig.cancel, lossy: true})
 	cmd.BindTo(ctx, (*context.Context)(nil))
-	return exitCode(cmd.Run(&app{cli: &c, stdin: stdin, stdout: stdout, stderr: stderr, newLauncher: plugins, newRecoverer: recovery}), stderr)
+	a := &app{cli: &c, stdin: stdin, stdout: stdout, stderr: stderr, newLauncher: plugins, newRecoverer: recovery}
+	return a.exitCode(cmd.Run(a))
 }
 
 // longFlags lets a long flag be written with one dash, as Go programs do.
@@ -123,9 +136,9 @@ func usageError(format string, args ...any) error {
 	return &exitError{exitUsage, fmt.Errorf(format, args...)}
 }
 
-func exitCode(err error, stderr io.Writer) int {
+func (a *app) exitCode(err error) int {
 	if e, ok := errors.AsType[*exitError](err); err != nil && (!ok || e.err != nil) {
-		fmt.Fprintln(stderr, "twg:", err)
+		fmt.Fprintln(a.stderr, "twg:", a.hide(err.Error()))
 	}
 	return codeOf(err)
 }

@@ -30,7 +30,7 @@ func (c *topCmd) Run(ctx context.Context, a *app) error {
 	if err != nil {
 		return err
 	}
-	client := top.NewClient(address, token)
+	client := top.NewClient(address, token).Hiding(a.hide)
 	terminal := !c.Once && isTerminal(a.stdin) && isTerminal(a.stdout)
 	switch {
 	case c.Every < 0 || c.Every > 0 && c.Every < 100*time.Millisecond:
@@ -71,6 +71,7 @@ func (c *topCmd) fromFile(a *app) (address, token string, err error) {
 		return "", "", err
 	}
 	conf, diags := config.Load(c.File, src, config.Env{LookupEnv: os.LookupEnv, ReadFile: os.ReadFile})
+	a.loaded = append(a.loaded, conf.Secrets)
 	if diags.HasErrors() && !conf.Admin.Complete() { // what else is wrong concerns who runs the file
 		if err := config.WriteText(a.stderr, diags); err != nil {
 			return "", "", err

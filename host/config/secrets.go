@@ -71,10 +71,13 @@ func (s *Secrets) reveal(value string) {
 	}
 }
 
-// spellings returns the forms a text can take in output: verbatim, and Go- or
-// JSON-quoted up to twice (by an error, then by the log).
+// spellings returns the forms a text can take in output: verbatim or as a socket's
+// path, and Go- or JSON-quoted up to twice (by an error, then by the log).
 func spellings(text string) []string {
 	out := []string{text}
+	if path, ok := strings.CutPrefix(text, "unix:"); ok && len(path) >= minSecret {
+		out = append(out, path)
+	}
 	for range 2 {
 		for _, t := range slices.Clone(out) {
 			for _, q := range []string{strconv.Quote(t), strconv.QuoteToASCII(t), quoteJSON(t)} {

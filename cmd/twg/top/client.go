@@ -5,6 +5,7 @@ package top
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -20,6 +21,7 @@ import (
 type Client struct {
 	address, token, base string
 	http                 *http.Client
+	hide                 func(string) string
 }
 
 // maxAnswer bounds what is read of an answer.
@@ -28,7 +30,7 @@ const maxAnswer = 32 << 20
 // NewClient returns a client of an address, HOST:PORT or unix:PATH. token may
 // be empty.
 func NewClient(address, token string) *Client {
-	c := &Client{address: address, token: token, base: "http://" + address}
+	c := &Client{address: address, token: token, base: "http://" + address, hide: strings.Clone}
 	transport := &http.Transport{MaxIdleConns: 1}
 	if path, ok := strings.CutPrefix(address, "unix:"); ok {
 		c.base = "http://localhost"
@@ -38,6 +40,13 @@ func NewClient(address, token string) *Client {
 	}
 	c.http = &http.Client{Transport: transport, Timeout: 5 * time.Second}
 	return c
+}
+
+// Hiding returns a client like c that passes the address and errors through hide.
+func (c *Client) Hiding(hide func(string) string) *Client {
+	out := *c
+	out.address, out.hide = hide(c.address), hide
+	return &out
 }
 
 // Look is what a host says at one moment.
@@ -53,7 +62,10 @@ func (c *Client) Look(ctx context.Context) (Look, error) {
 	if err == nil {
 		err = c.get(ctx, "/ready", &l.Ready)
 	}
-	return l, err
+	if err != nil {
+		return l, errors.New(c.hide(err.Error()))
+	}
+	return l, nil
 }
 
 // get takes any answer that is JSON: /ready has one with 503, too.
