@@ -22,7 +22,7 @@ type lakeCmd struct {
 }
 
 // openLake refuses the folder of a raw directory's bookkeeping, whose files would be called damaged.
-func openLake(path string) (disk.Dir, error) {
+func (a *app) openLake(path string) (disk.Dir, error) {
 	if isBookkeeping(path) {
 		return nil, usageError("%s has a sink's bookkeeping: name the directory above it", path)
 	}
@@ -30,6 +30,7 @@ func openLake(path string) (disk.Dir, error) {
 	if err != nil {
 		return nil, usageError("%w; name the dir of a parquet sink", err)
 	}
+	warnOfSudo(a.newLogger(a.stderr, nil), os.Geteuid(), path)
 	return dir, nil
 }
 
@@ -46,7 +47,7 @@ type lakeRepairCmd struct {
 }
 
 func (c *lakeRepairCmd) Run(ctx context.Context, a *app) error {
-	dir, err := openLake(c.Dir)
+	dir, err := a.openLake(c.Dir)
 	if err != nil {
 		return err
 	}

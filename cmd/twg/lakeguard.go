@@ -34,6 +34,8 @@ func (g lakeGuard) sink(ctx context.Context, p *checkedPlugin) (sdk.Sink, error)
 	} else if dir := dirToCreate(p); dir != "" {
 		g.log.Warn("a sink's dir does not exist, and is created empty; if the hosts have it elsewhere, remove this one and start where they do", "dir", dir)
 	}
+	dir, _ := lakeOf(p)
+	warnOfSudo(g.log, os.Geteuid(), dir)
 	return g.launcher.sink(ctx, p)
 }
 
@@ -44,21 +46,27 @@ func (g lakeGuard) check(p *checkedPlugin) error {
 	return nil
 }
 
-// dirToCreate names the directory that a parquet sink would create, if any. It is not
-// cleaned: that would undo the hiding of a secret, and take .. past a link.
-func dirToCreate(p *checkedPlugin) string {
+// lakeOf returns the dir of a parquet sink, and whether the sink would create it.
+func lakeOf(p *checkedPlugin) (dir string, creates bool) {
 	var set struct {
 		Dir    string
 		Create *bool
 	}
-	if p.name != "parquet" || json.Unmarshal(p.settings.JSON(), &set) != nil || set.Create != nil && !*set.Create {
+	if p.name != "parquet" || json.Unmarshal(p.settings.JSON(), &set) != nil {
+		return "", false
+	}
+	return set.Dir, set.Create == nil || *set.Create
+}
+
+// dirToCreate names the directory that a parquet sink would create, if any. It is not
+// cleaned: that would undo the hiding of a secret, and take .. past a link.
+func dirToCreate(p *checkedPlugin) string {
+	dir, creates := lakeOf(p)
+	if _, err := os.Stat(filepath.Clean(dir)); !creates || !errors.Is(err, fs.ErrNotExist) {
 		return ""
 	}
-	if _, err := os.Stat(filepath.Clean(set.Dir)); !errors.Is(err, fs.ErrNotExist) {
-		return ""
+	if cwd, err := os.Getwd(); err == nil && !filepath.IsAbs(dir) {
+		return cwd + "/" + dir
 	}
-	if cwd, err := os.Getwd(); err == nil && !filepath.IsAbs(set.Dir) {
-		return cwd + "/" + set.Dir
-	}
-	return set.Dir
+	return dir
 }

@@ -28,7 +28,7 @@ func (c *lakeMergeCmd) Run(ctx context.Context, a *app) error {
 	if err != nil {
 		return usageError("%w", err)
 	}
-	root, err := openLake(c.Dir)
+	root, err := a.openLake(c.Dir)
 	if err != nil {
 		return err
 	}

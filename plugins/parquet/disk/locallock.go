@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"syscall"
 
@@ -19,7 +20,7 @@ const maxNote = 4096
 // Lock locks a file (flock), which stays when the lock ends. The kernel drops
 // the lock with the process.
 func (l *local) Lock(name string, note []byte) (io.Closer, []byte, error) {
-	f, err := os.OpenFile(l.at(name), os.O_RDWR|os.O_CREATE, 0o644)
+	f, writable, err := openLock(l.at(name), len(note) > 0)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -29,10 +30,7 @@ func (l *local) Lock(name string, note []byte) (io.Closer, []byte, error) {
 		holder, err := readNote(f)
 		return nil, holder, err
 	}
-	if err == nil {
-		err = f.Truncate(0)
-	}
-	if err == nil {
+	if err == nil && writable {
 		err = writeNote(f, note)
 	}
 	if err != nil {
@@ -42,11 +40,26 @@ func (l *local) Lock(name string, note []byte) (io.Closer, []byte, error) {
 	return f, nil, nil
 }
 
+// openLock makes do with reading a file that another user has left, as a prune under
+// sudo does, unless there is a note to write.
+func openLock(path string, hasNote bool) (f *os.File, writable bool, err error) {
+	f, err = os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o644)
+	if errors.Is(err, fs.ErrPermission) && !hasNote {
+		if f, err := os.Open(path); err == nil {
+			return f, false, nil
+		}
+	}
+	return f, true, err
+}
+
 // noteAttribute holds a lock's note where the file system allows it. The file
 // then stays empty, and readers of the directory skip it.
 const noteAttribute = "user.twg.holder"
 
 func writeNote(f *os.File, note []byte) error {
+	if err := f.Truncate(0); err != nil {
+		return err
+	}
 	if unix.Fsetxattr(int(f.Fd()), noteAttribute, note, 0) == nil {
 		return nil
 	}
