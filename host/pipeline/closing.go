@@ -6,6 +6,7 @@ import "context"
 // returns what the gating sink has acknowledged.
 func (p *Pipeline) closeAll(ctx, end context.Context, stopReading func()) *comparison {
 	p.watchdog.allowForClosing()
+	p.reportUncommitted()
 	p.secondaries.throttle.lift()
 	stopReading()
 	close(p.stopSink)
@@ -51,5 +52,11 @@ func (p *Pipeline) answerDuring(wait func()) {
 func (p *Pipeline) reportUnwritten() {
 	if !p.out.empty() && !p.halting() {
 		p.log.Warn("the stop does not wait for a sink that is away; what it has not confirmed is read again next time, if the source still has it")
+	}
+}
+
+func (p *Pipeline) reportUncommitted() {
+	if !p.commits.since.IsZero() && !p.halting() {
+		p.log.Warn("the source has not taken the last commit; its records are durable", "read_again", !p.pacesCommits())
 	}
 }

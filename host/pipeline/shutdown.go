@@ -26,7 +26,7 @@ type shutdown struct {
 }
 
 // ErrShutdownTimeout means that a graceful stop ran out of time.
-var ErrShutdownTimeout = errors.New("shutdown_timeout passed before everything in flight was durable")
+var ErrShutdownTimeout = errors.New("shutdown_timeout passed")
 
 var errGivenUp = errors.New("records that the sink has not confirmed are given up, and the source cannot send them again")
 
@@ -76,19 +76,31 @@ func (p *Pipeline) drained() bool {
 		return false
 	}
 	if !time.Now().Before(p.shutdown.drainBy) {
-		if !p.out.empty() || p.commits.busy {
+		if !p.out.empty() || p.commits.busy && !p.pacesCommits() {
 			p.stop(p.timeoutError())
 		}
 		return true
 	}
-	return p.out.drained() && !p.commits.busy && p.doneCommitting()
+	return p.out.drained() && (!p.commits.busy && p.doneCommitting() || p.commitIsDispensable())
 }
 
 func (p *Pipeline) timeoutError() error {
-	if p.cfg.deliversOnce() {
-		return fmt.Errorf("%w; the source cannot send records again, so anything that the sink has not stored is lost", ErrShutdownTimeout)
+	const unfinished = "%w before everything in flight was durable; "
+	switch {
+	case p.out.empty():
+		return fmt.Errorf("%w before the source had answered a commit; the records are durable, and may be read again", ErrShutdownTimeout)
+	case p.cfg.deliversOnce():
+		return fmt.Errorf(unfinished+"the source cannot send records again, so anything that the sink has not stored is lost", ErrShutdownTimeout)
 	}
-	return fmt.Errorf("%w; it will be read again", ErrShutdownTimeout)
+	return fmt.Errorf(unfinished+"it will be read again", ErrShutdownTimeout)
+}
+
+// commitPatience is how long a stop lets a position wait for its commit, if the sink keeps it anyway.
+const commitPatience = 5 * time.Second
+
+func (p *Pipeline) commitIsDispensable() bool {
+	since := p.commits.since
+	return p.pacesCommits() && !since.IsZero() && time.Since(since) >= commitPatience
 }
 
 // doneCommitting reports whether a stop has committed all it can. The next start
