@@ -4,9 +4,11 @@ import (
 	"context"
 	"log/slog"
 	"net"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/twg-io/twg/sdk/socket"
 )
@@ -40,11 +42,25 @@ func (s *Settings) clientOptions(log *slog.Logger, g groupCallbacks) []kgo.Opt {
 		kgo.MetadataMaxAge(s.MetadataMaxAge),
 		kgo.MetadataMinAge(min(s.MetadataMaxAge, metadataMinAge)),
 		kgo.BrokerMaxReadBytes(maxResponse),
+		kgo.RetryTimeoutFn(s.clientRetries),
 	}
 	if s.storeManaged() {
 		return opts
 	}
 	return append(opts, s.membership(g)...)
+}
+
+// clientRetries is how long the client repeats a request by itself. For those that we
+// repeat, it ends before our deadline, which would replace the cause of the failure.
+func (s *Settings) clientRetries(key int16) time.Duration {
+	switch kmsg.Key(key) {
+	case kmsg.Metadata, kmsg.FindCoordinator, kmsg.OffsetCommit:
+		return 2 * time.Second
+	case kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.ConsumerGroupHeartbeat:
+		return s.SessionTimeout // franz-go's own, as is the rest
+	default:
+		return 30 * time.Second
+	}
 }
 
 // membership makes the client a member of the group.
@@ -89,8 +105,9 @@ func (l clientLog) Level() kgo.LogLevel {
 
 func (l clientLog) Log(level kgo.LogLevel, msg string, keyvals ...any) {
 	at := slog.LevelDebug
-	// The client retries what it calls errors, and clientHooks report the group's.
-	if level <= kgo.LogLevelWarn && msg != "group manage loop errored" {
+	// The client retries what it calls errors, and clientHooks report the group's. A
+	// topic that was created again is read, whatever the client says of its own fetches.
+	if level <= kgo.LogLevelWarn && msg != "group manage loop errored" && !strings.HasPrefix(msg, "metadata has a new ID for a topic") {
 		at = slog.LevelWarn
 	}
 	if at >= slog.LevelWarn {

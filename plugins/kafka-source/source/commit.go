@@ -37,9 +37,9 @@ func (t turns) wait() {
 }
 
 const (
-	commitRetry   = 100 * time.Millisecond
-	commitRetries = 50 // about five seconds: a rebalance is over by then, or a longer one is
-	commitTimeout = 10 * time.Second
+	commitRetry    = 100 * time.Millisecond
+	commitPatience = 5 * time.Second // a rebalance is over by then, or a longer one is
+	commitTimeout  = 10 * time.Second
 )
 
 // commit stores marks with the group, all in one request, and asks again for
@@ -55,9 +55,9 @@ func (r *reader) commit(ctx context.Context, marks []sdk.Mark) []error {
 		return errs
 	}
 	defer r.commits.give()
-	for attempt := 0; len(pending) > 0; attempt++ {
+	for began := time.Now(); len(pending) > 0; {
 		pending = r.commitOnce(ctx, marks, pending, errs)
-		if len(pending) > 0 && (attempt == commitRetries || !pause(ctx, commitRetry)) {
+		if len(pending) > 0 && (time.Since(began) >= commitPatience || !pause(ctx, commitRetry)) {
 			break // errs says why
 		}
 	}

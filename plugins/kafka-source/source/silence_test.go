@@ -3,11 +3,14 @@ package source
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"slices"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -38,6 +41,26 @@ func TestSilenceIsTold(t *testing.T) {
 	})
 	newBroker(t, kfake.DataDir(dir), kfake.Ports(port))
 	h.until("word that the topic is there again", func() bool { return h.topics[len(h.topics)-1][0] == there })
+}
+
+// The client's own retries must not outlast our deadlines, whose error would take the cause's place.
+func TestAnOutageIsToldWithItsCause(t *testing.T) {
+	b := newBroker(t)
+	b.create(1, "t", nil)
+	b.fill("t", 0, 0, 5)
+	h, set := newHost(t), b.settings("g", "t")
+	h.commit, set.SessionTimeout = false, time.Minute
+	last := h.open(set).untilRows(5)[4]
+	b.Cluster.Close()
+	errs := h.reader.Commit(t.Context(), []sdk.Mark{{Stream: last.stream, Run: last.run, Next: 5}})
+	if len(errs) != 1 || !errors.Is(errs[0], syscall.ECONNREFUSED) {
+		t.Errorf("commit: %v", errs)
+	}
+	h.until("word of the cause", func() bool {
+		return slices.ContainsFunc(slices.Collect(maps.Values(h.waits)), func(w sdk.Wait) bool {
+			return strings.HasPrefix(w.Reason, "reach brokers") && strings.Contains(w.Reason, "connection refused")
+		})
+	})
 }
 
 func TestARefusedLoginIsNotCalledSilence(t *testing.T) {
