@@ -4,14 +4,12 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"slices"
 
 	"github.com/twg-io/twg/sdk"
 )
 
 // adopt takes over the streams of which something lies above the live floor,
-// where only an owner could deliver it, and sets their floor to raw's first
-// hole. The epoch comes first: from then on nobody else adds to raw.
+// where only an owner could deliver it, and sets their floor to raw's first hole.
 func (r workerRecoverer) adopt(ctx context.Context, s *standing) error {
 	var orphans []sdk.Stream
 	for _, l := range s.lanes[0].streams {
@@ -19,6 +17,11 @@ func (r workerRecoverer) adopt(ctx context.Context, s *standing) error {
 			orphans = append(orphans, l.stream)
 		}
 	}
+	return r.takeOver(ctx, orphans)
+}
+
+// takeOver acquires the epochs first: from then on nobody else adds to raw.
+func (r workerRecoverer) takeOver(ctx context.Context, orphans []sdk.Stream) error {
 	if len(orphans) == 0 {
 		return nil
 	}
@@ -52,21 +55,23 @@ func (l laneStream) lacksLiveBelow(end int64) bool {
 	return positions(below(l.missing, end)) > positions(below(l.missing, l.liveFloor))
 }
 
-// orphanedAgain reports whether something that raw had at the start is out of reach once
-// more, as when a failover has undone the takeover. What a host has added since does not count.
-func (j *recovering) orphanedAgain(s *standing) bool {
-	return j.request.orphans && slices.ContainsFunc(s.lanes[0].streams, func(l laneStream) bool {
-		i, known := j.first.index[l.stream]
-		return known && l.lacksLiveBelow(j.first.raw[i].FirstHole())
-	})
+// orphanedAgain lists the streams of which something that raw had at the start is out of reach
+// once more, as when a failover has undone the takeover. What a host has added since does not count.
+func (j *recovering) orphanedAgain(s *standing) (orphans []sdk.Stream) {
+	for _, l := range s.lanes[0].streams {
+		if i, known := j.first.index[l.stream]; j.request.orphans && known && l.lacksLiveBelow(j.first.raw[i].FirstHole()) {
+			orphans = append(orphans, l.stream)
+		}
+	}
+	return orphans
 }
 
 const maxTakeovers = 3
 
-func (j *recovering) adoptAgain(ctx context.Context, s *standing) error {
+func (j *recovering) adoptAgain(ctx context.Context, orphans []sdk.Stream) error {
 	if j.lostTakeovers++; j.lostTakeovers == maxTakeovers {
 		return fmt.Errorf("the streams were taken over %d times, and the gating sink has not kept that; run this again once its server is stable", maxTakeovers)
 	}
 	j.log.Warn("the sink lacks records that are left to a host, as after a failover; taking their streams over")
-	return j.adopt(ctx, s)
+	return j.takeOver(ctx, orphans)
 }

@@ -60,11 +60,14 @@ func (j *recovering) run(ctx context.Context) error {
 // over reports whether the request is overdue, or done with the sink's agreement.
 func (j *recovering) over(ctx context.Context, overdue bool) (bool, error) {
 	s, err := j.standing(ctx, j.request)
-	if err == nil && j.orphanedAgain(s) {
-		return false, j.adoptAgain(ctx, s)
-	}
-	if err != nil || j.lacksAny(s) || !overdue && j.hasWindows(s) {
+	if err != nil {
 		return overdue, err
+	}
+	if orphans := j.orphanedAgain(s); len(orphans) > 0 {
+		return false, j.adoptAgain(ctx, orphans)
+	}
+	if j.lacksAny(s) || !overdue && j.hasWindows(s) {
+		return overdue, nil
 	}
 	lost, err := j.worker.Confirm(ctx)
 	if !lost {

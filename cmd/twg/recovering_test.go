@@ -133,10 +133,10 @@ func TestWhatAHostAddsIsNotTakenOver(t *testing.T) {
 	first := &standing{index: map[sdk.Stream]int{rebuiltStream: 0}, raw: []*coverage.Set{{}}}
 	first.raw[0].AddHeld(coverage.Interval{Next: 10})
 	j := &recovering{request: recoverRequest{orphans: true}, first: first}
-	for from, want := range map[int64]bool{9: true, 10: false} {
+	for from, want := range map[int64]int{9: 1, 10: 0} {
 		l := laneStream{stream: rebuiltStream, liveFloor: 5, missing: []coverage.Interval{{From: from, Next: 20}}}
-		if got := j.orphanedAgain(&standing{lanes: []laneStanding{{streams: []laneStream{l}}}}); got != want {
-			t.Errorf("missing from %d: %t", from, got)
+		if got := j.orphanedAgain(&standing{lanes: []laneStanding{{streams: []laneStream{l}}}}); len(got) != want {
+			t.Errorf("missing from %d: %v", from, got)
 		}
 	}
 }
