@@ -57,6 +57,6 @@ func (p *Pipeline) reportUnwritten() {
 
 func (p *Pipeline) reportUncommitted() {
 	if !p.commits.since.IsZero() && !p.halting() {
-		p.log.Warn("the source has not taken the last commit; its records are durable", "read_again", !p.pacesCommits())
+		p.log.Warn("the source has not taken the last commit; its records are durable", "may_be_read_again", !p.pacesCommits())
 	}
 }

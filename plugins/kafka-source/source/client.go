@@ -54,7 +54,7 @@ func (s *Settings) clientOptions(log *slog.Logger, g groupCallbacks) []kgo.Opt {
 // repeat, it ends before our deadline, which would replace the cause of the failure.
 func (s *Settings) clientRetries(key int16) time.Duration {
 	switch kmsg.Key(key) {
-	case kmsg.Metadata, kmsg.FindCoordinator, kmsg.OffsetCommit:
+	case kmsg.Metadata, kmsg.FindCoordinator, kmsg.OffsetCommit, kmsg.DescribeGroups:
 		return 2 * time.Second
 	case kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.ConsumerGroupHeartbeat:
 		return s.SessionTimeout // franz-go's own, as is the rest

@@ -56,11 +56,25 @@ func TestAnOutageIsToldWithItsCause(t *testing.T) {
 	if len(errs) != 1 || !errors.Is(errs[0], syscall.ECONNREFUSED) {
 		t.Errorf("commit: %v", errs)
 	}
-	h.until("word of the cause", func() bool {
+	h.untilWaitsFor("reach brokers", "connection refused")
+}
+
+func (h *host) untilWaitsFor(what, cause string) {
+	h.t.Helper()
+	h.until("word of "+cause, func() bool {
 		return slices.ContainsFunc(slices.Collect(maps.Values(h.waits)), func(w sdk.Wait) bool {
-			return strings.HasPrefix(w.Reason, "reach brokers") && strings.Contains(w.Reason, "connection refused")
+			return strings.HasPrefix(w.Reason, what) && strings.Contains(w.Reason, cause)
 		})
 	})
+}
+
+func TestAMissingCoordinatorIsToldWithItsCause(t *testing.T) {
+	b := newBroker(t)
+	b.create(1, "t", nil)
+	b.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.FindCoordinator}, Err: kerr.CoordinatorNotAvailable, Count: -1})
+	set := b.settings("g", "t")
+	set.SessionTimeout = time.Minute // a join that has failed would be told instead
+	newHost(t).open(set).untilWaitsFor("the coordinator of group", "COORDINATOR_NOT_AVAILABLE")
 }
 
 func TestARefusedLoginIsNotCalledSilence(t *testing.T) {
