@@ -28,19 +28,22 @@ func (k *killer) zombie(ctx context.Context, gracefully, inRebalance bool) error
 			return err
 		}
 	}
+	var write, successor control.Reached
+	if k.wakeEarly { // one that is idle when it falls asleep has nothing to be fenced
+		write = k.hold(ctx, "write", k.is(schedule.Sink))
+	}
 	plugins := k.pluginsOf(old)
-	k.hosts.note("process %d goes to sleep", old.pid)
+	k.hosts.note("process %d goes to sleep (before a write: %t)", old.pid, write.PID > 0)
 	old.signal(syscall.SIGSTOP)
 	signalAll(plugins, syscall.SIGSTOP)
 	at, err := k.watch.lastWritten(ctx)
 	if err == nil && !inRebalance {
 		err = k.hosts.start()
 	}
-	successor := control.Process{}
 	switch {
 	case err != nil:
-	case k.wakeEarly:
-		successor, err = k.atAcquire(ctx)
+	case k.wakeEarly: // what the sleeper still has to write, nobody else has written
+		successor, err = k.hold(ctx, "acquire", k.is(schedule.Sink)), ctx.Err()
 	default:
 		err = k.progress(ctx, at, "a second host took over")
 	}
@@ -50,6 +53,7 @@ func (k *killer) zombie(ctx context.Context, gracefully, inRebalance bool) error
 	}
 	k.hosts.note("process %d wakes", old.pid)
 	k.joins.release()
+	k.ctl.Release(write)
 	signalAll(plugins, syscall.SIGCONT)
 	old.signal(syscall.SIGCONT)
 	if successor.PID > 0 {
@@ -73,20 +77,16 @@ func (k *killer) zombie(ctx context.Context, gracefully, inRebalance bool) error
 	return k.progress(ctx, at, "the sleeper's end")
 }
 
-// atAcquire stops the successor's sink when it has issued new epochs and has
-// done nothing else. A sleeper that wakes then is ahead of it: what it still has
-// to write nobody else has written.
-func (k *killer) atAcquire(ctx context.Context) (control.Process, error) {
+// hold stops a process at a point. It returns none if the point is not reached in
+// time.
+func (k *killer) hold(ctx context.Context, point string, who func(control.Process) bool) control.Reached {
 	wait, cancel := context.WithTimeout(ctx, reachWithin)
 	defer cancel()
-	r, err := k.ctl.Wait(wait, k.ctl.Arm("acquire", 1, k.is(schedule.Sink)))
-	if ctx.Err() != nil {
-		return control.Process{}, ctx.Err()
-	}
+	r, err := k.ctl.Wait(wait, k.ctl.Arm(point, 1, who))
 	if err != nil {
 		k.ctl.Disarm()
 	}
-	return r.Process, nil
+	return r
 }
 
 // beside lets both hosts run. Neither may end by itself, but for the one that
