@@ -27,6 +27,9 @@ const (
 
 // betweenRawFirst does what comes between kill n and the next.
 func (r *run) betweenRawFirst(ctx context.Context, k *killer, n int) error {
+	if n%slowEvery == 2 && r.opt.mode != "upsert" { // an upsert table follows raw, and gets no live write
+		k.slowCopy(ctx)
+	}
 	if n%leaseEvery == leaseEvery-1 {
 		points := []string{"complete", "replayed", "complete", "recover-cover"}
 		if err := k.pastLease(ctx, points[n/leaseEvery%len(points)]); err != nil {
