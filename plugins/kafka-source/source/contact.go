@@ -64,8 +64,8 @@ func (r *reader) findSeed(ctx context.Context) (string, error) {
 		if failed := r.unreachable(last, time.Now().After(deadline)); failed != nil {
 			return "", failed
 		}
-		r.waits.note(contact, wait{reason: fmt.Sprintf("%s: %v%s", r.reaching(), last, ruleFor(last).hint()), until: deadline})
-		r.warn("no broker answers, trying again", "", "brokers", strings.Join(r.set.Brokers, ","), "error", last)
+		r.waits.note(contact, wait{reason: r.reaching() + ": " + explain(last), until: deadline})
+		r.warn("no broker answers, trying again", "", "brokers", strings.Join(r.set.Brokers, ","), "error", explain(last))
 		pause(ctx, min(contactEvery, within/4, max(time.Until(deadline), 0)))
 	}
 }

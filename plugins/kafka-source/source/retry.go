@@ -19,7 +19,7 @@ type attempt struct {
 // with, or nil to try again. Success is reported by waits.end.
 func (r *reader) failed(a attempt, err error) error {
 	rule := ruleFor(err)
-	w := wait{cause: rule, reason: fmt.Sprintf("%s: %v%s", a.op, err, rule.hint()), matters: a.matters}
+	w := wait{cause: rule, reason: a.op + ": " + explain(err), matters: a.matters}
 	if rule.patience == forAWhile {
 		w.limit = r.set.RetryTimeout
 		w.reason += fmt.Sprintf("; retrying for %s", w.limit)

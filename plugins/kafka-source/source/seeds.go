@@ -76,7 +76,7 @@ func (r *reader) answeringSeeds(ctx context.Context) (found []string) {
 		if got.err == nil {
 			found = append(found, got.from)
 		} else if ctx.Err() == nil {
-			r.warn("an address in brokers does not answer", got.from, "address", got.from, "error", got.err)
+			r.warn("an address in brokers does not answer", got.from, "address", got.from, "error", explain(got.err))
 		}
 	}
 	if len(found) == 0 {

@@ -59,6 +59,24 @@ func TestAnOutageIsToldWithItsCause(t *testing.T) {
 	h.untilWaitsFor("reach brokers", "connection refused")
 }
 
+func TestAFrozenBrokerIsToldWithAdvice(t *testing.T) {
+	t.Parallel()
+	b := newBroker(t)
+	b.create(1, "t", nil)
+	b.fill("t", 0, 0, 5)
+	h, set := newHost(t), b.settings("g", "t")
+	set.MetadataMaxAge = 100 * time.Millisecond
+	h.open(set).untilRows(5)
+	thawed := make(chan struct{})
+	defer close(thawed)
+	b.ControlKey(int16(kmsg.Metadata), func(kmsg.Request) (kmsg.Response, error, bool) {
+		b.KeepControl()
+		b.SleepControl(func() { <-thawed })
+		return nil, nil, false
+	})
+	h.untilWaitsFor("reach brokers", "timed out (check that the brokers are neither frozen")
+}
+
 func (h *host) untilWaitsFor(what, cause string) {
 	h.t.Helper()
 	h.until("word of "+cause, func() bool {

@@ -72,10 +72,10 @@ func (r *reader) answered(err error) {
 
 // failureOf does not call a refusal silence.
 func failureOf(err error) string {
-	if rule := ruleFor(err); rule != outage {
-		return "cannot be used: " + err.Error() + rule.hint()
+	if ruleFor(err) != outage {
+		return "cannot be used: " + explain(err)
 	}
-	return "do not answer: " + err.Error()
+	return "do not answer: " + explain(err)
 }
 
 // tellSilent tells the host of which topics not all can be read, as a broker does
