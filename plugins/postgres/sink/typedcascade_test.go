@@ -114,3 +114,24 @@ func falling(n int) (out []event) {
 	}
 	return out
 }
+
+// PostgreSQL 18 reports restrict with a code of its own. The trigger does so on any version.
+func TestTypedUpsertRetriesADeleteThatAChildRestricts(t *testing.T) {
+	root := newTypedRig(t, "upsert")
+	for name, sql := range map[string]string{
+		"by foreign key": "alter table $T add foreign key (amount) references $T on delete restrict",
+		"by trigger": `create function restricts() returns trigger language plpgsql as
+				'begin if exists (select from $T where amount = old.id) then raise restrict_violation; end if; return null; end';
+			create trigger restricts after delete on $T for each row execute function restricts()`,
+	} {
+		root.sub(name, func(r *typedRig) {
+			h := r.start()
+			r.query(sql)
+			h.write(0, put(1), put(2), put(3, 1))
+			h.wantOutcome(h.batch(3, del(1), put(3, 2)), sdk.Durable, "")
+			h.write(5, del(2))
+			r.want(amounts, "2| 3|2")
+			r.want("select position from $T_refused", "5")
+		})
+	}
+}

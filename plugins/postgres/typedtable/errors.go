@@ -11,6 +11,7 @@ import (
 
 const (
 	invalidText           = "22P02"
+	restrictViolation     = "23001"
 	foreignKeyViolation   = "23503"
 	insufficientPrivilege = "42501"
 	lockNotAvailable      = "55P03"
@@ -29,6 +30,12 @@ func Refuses(err error) bool {
 	_, misfit := errors.AsType[*misfitError](err)
 	v := verdict.Of(err)
 	return misfit || errors.Is(err, errUnparsed) || v == verdict.Data || v == verdict.Exists
+}
+
+// byForeignKey reports a refusal that another row may lift. From PostgreSQL 18 on, restrict has its own code.
+func byForeignKey(err error) bool {
+	code := verdict.Code(err)
+	return code == foreignKeyViolation || code == restrictViolation
 }
 
 // explain recognizes the failure of pinSQL. A value with the same words may be

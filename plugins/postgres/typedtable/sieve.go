@@ -111,7 +111,7 @@ func (s *sieve) try(ctx context.Context, rows []row) (at int, err error) {
 // refuse gives up early on a transaction that is certain to come again.
 func (s *sieve) refuse(r record, cause error) error {
 	s.refused[r] = cause
-	if verdict.Code(cause) == foreignKeyViolation {
+	if byForeignKey(cause) {
 		return nil
 	}
 	return r.checkWhole(cause)
@@ -139,7 +139,7 @@ func recordAt(rows []row, at int) (from, to int) {
 // orphans are the rows that a foreign key refused, unless a later row of their key
 // has been written.
 func (s *sieve) orphans(rows []row) []row {
-	out := slices.DeleteFunc(slices.Clone(rows), func(r row) bool { return verdict.Code(s.refused[r.record()]) != foreignKeyViolation })
+	out := slices.DeleteFunc(slices.Clone(rows), func(r row) bool { return !byForeignKey(s.refused[r.record()]) })
 	if len(out) == 0 || !s.w.cfg.Upsert {
 		return out
 	}
