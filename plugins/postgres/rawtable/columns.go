@@ -58,7 +58,7 @@ func checkColumns(rows pgx.Rows) error {
 		case ours && c.Type != want:
 			problems = append(problems, fmt.Sprintf("column %q is %s, not %s", c.Name, c.Type, want))
 		case ours && c.Generated:
-			problems = append(problems, fmt.Sprintf("column %q is generated, but twg must write it (drop its expression)", c.Name))
+			problems = append(problems, fmt.Sprintf("column %q is generated, but twg must write it (drop its expression, or replace it if it is virtual)", c.Name))
 		case !ours && c.Must:
 			problems = append(problems, fmt.Sprintf("column %q is not null, has no default, and is none of the raw columns", c.Name))
 		}

@@ -45,3 +45,33 @@ func TestTypedAdviceReplacesTheConstraintThatIsDeferrable(t *testing.T) {
 	r.start().write(0, put(1, 1), put(1, 2))
 	r.want(amounts, "1|2")
 }
+
+// virtualize makes the column note virtual. Before PostgreSQL 18 only the catalog can say
+// so, which is enough to make "drop expression" fail as it does there.
+func (r *typedRig) virtualize(definition string) {
+	if r.query("select current_setting('server_version_num')::integer >= 180000") == "t" {
+		r.query("alter table $T add note " + definition + " virtual not null")
+		return
+	}
+	r.query("alter table $T add note " + definition + ` stored not null;
+		update pg_attribute set attgenerated = 'v' where attrelid = '$T'::regclass and attname = 'note'`)
+}
+
+func TestTypedAdviceKeepsTheValuesOfAGeneratedColumn(t *testing.T) {
+	const definition = `varchar(9) collate "C" generated always as ('day ' || amount::text)`
+	root := newTypedRig(t, "upsert")
+	for name, add := range map[string]func(*typedRig){
+		"stored":  func(r *typedRig) { r.query("alter table $T add note " + definition + " stored not null") },
+		"virtual": func(r *typedRig) { r.virtualize(definition) },
+	} {
+		root.sub(name, func(r *typedRig) {
+			r.query("create table $T (id bigint primary key, amount bigint); insert into $T values (1, 5), (2, 5)")
+			add(r)
+			r.contracts[0].EventTime = "note"
+			r.query(r.refusesToStart("decides which row is replaced"))
+			r.start().write(0, put(1, 1, "day 4"), put(2, 1, "day 6"))
+			r.want("select id, amount, note from $T order by 1", "1|5|day 5 2|1|day 6")
+			r.want("select format_type(atttypid, atttypmod), attcollation::regcollation, attnotnull from pg_attribute where attrelid = '$T'::regclass and attname = 'note'", `character varying(9)|"C"|t`)
+		})
+	}
+}

@@ -22,6 +22,16 @@ func (t *target) alterSQL(c *column, change string) string {
 	return fmt.Sprintf("alter table %s alter column %s %s;", t.name, quote(c.name), change)
 }
 
+// adviseOrdinary keeps a generated column's values. A virtual one cannot lose its expression, so it is first stored.
+func (t *target) adviseOrdinary(c *column, problem string) string {
+	sql := t.alterSQL(c, "drop expression")
+	if c.asStored != "" {
+		problem += " (it is virtual, so it has to be made anew, without its checks, comment and privileges)"
+		sql = fmt.Sprintf("begin; alter table %s drop column %s, add column %[2]s %s; %s commit;", t.name, quote(c.name), c.asStored, sql)
+	}
+	return advice(c, problem, sql)
+}
+
 func (t *target) wrongType(c *column, values, want string) string {
 	if c.typ.Vector() {
 		return fmt.Sprintf("Column %s is %s, which is no type for %s. Give it the type %s in the contract.", quote(c.name), c.declared, values, copyvalue.VectorValues)

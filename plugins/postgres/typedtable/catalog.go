@@ -36,6 +36,8 @@ type column struct {
 	typ                            copyvalue.Type
 	notNull, hasDefault, generated bool
 	alwaysIdentity                 bool // it can be inserted, but not updated
+	// asStored defines a stored column with the values of this one, if this one is virtual.
+	asStored string
 	// folded says that its collation or operator can take different texts for equal.
 	folded bool
 	// collate is the clause of a key whose index has another collation.
@@ -114,6 +116,11 @@ func (r *relation) read(rows pgx.Rows) error {
 	return rows.Scan(&r.oid, &r.isTable, &r.partitioned, &r.rowSecurity, &r.reacts, &r.triggered, &r.mayDrop, &r.signature)
 }
 
+// asStoredSQL is column.asStored for a row of pg_attribute and its type t.
+const asStoredSQL = `case attgenerated when 'v' then concat(format_type(atttypid, atttypmod), ' collate ' || nullif(attcollation, t.typcollation)::regcollation::text,
+	' generated always as (', (select pg_get_expr(adbin, adrelid) from pg_attrdef where (adrelid, adnum) = (attrelid, attnum)), ') stored',
+	case when attnotnull then ' not null' end) else '' end`
+
 // columnsSQL follows domains to their base types and arrays to their elements. It
 // has a row for each column, followed by one for its elements.
 const columnsSQL = `with recursive walk (attnum, depth, type, modifier) as (
@@ -122,7 +129,7 @@ const columnsSQL = `with recursive walk (attnum, depth, type, modifier) as (
 		select attnum, depth + (typtype <> 'd')::integer, case typtype when 'd' then typbasetype else typelem end, greatest(modifier, typtypmod)
 		from walk join pg_type t on t.oid = type where typtype = 'd' or typcategory = 'A' and depth = 0)
 	select depth > 0, attname::text, format_type(atttypid, atttypmod), attnotnull,
-		` + rawtable.HasDefaultSQL + `, attgenerated <> '', attidentity = 'a',
+		` + rawtable.HasDefaultSQL + `, attgenerated <> '', ` + asStoredSQL + `, attidentity = 'a',
 		coalesce((select not collisdeterministic from pg_collation where oid = attcollation), false),
 		type, format_type(type, -1), modifier, typcategory::text, typelem
 	from walk join pg_type t on t.oid = type join pg_attribute using (attnum)
@@ -131,7 +138,7 @@ const columnsSQL = `with recursive walk (attnum, depth, type, modifier) as (
 func (r *relation) readColumns(rows pgx.Rows) error {
 	var c column
 	var isElem bool
-	_, err := pgx.ForEachRow(rows, []any{&isElem, &c.name, &c.declared, &c.notNull, &c.hasDefault, &c.generated, &c.alwaysIdentity, &c.folded,
+	_, err := pgx.ForEachRow(rows, []any{&isElem, &c.name, &c.declared, &c.notNull, &c.hasDefault, &c.generated, &c.asStored, &c.alwaysIdentity, &c.folded,
 		&c.typ.OID, &c.typ.Name, &c.typ.Modifier, &c.typ.Category, &c.typ.ElemOID}, func() error {
 		if isElem {
 			r.columns[len(r.columns)-1].typ.Elem = new(c.typ)

@@ -75,7 +75,7 @@ func (t *target) bindColumn(i int, col sdk.Column) (problems []string) {
 	have, decides := t.rel.column(col.Name), t.upsert && col.Name == t.contract.EventTime
 	if have.generated {
 		if t.isKey(col) || decides {
-			return []string{t.advise(have, "is generated, but decides which row is replaced", "drop expression")}
+			return []string{t.adviseOrdinary(have, "is generated, but decides which row is replaced")}
 		}
 		return nil
 	}
