@@ -54,3 +54,12 @@ func TestAStoreWithoutItsRowsIsCalledThat(t *testing.T) {
 	r.refusesToStart("copied without its rows")
 	r.refusesToStart("repeats every row")
 }
+
+// PostgreSQL 18 objects in the same way to a generated column in a replica identity.
+func TestAPublicationThatForbidsUpdatesIsNamedAsTheCause(t *testing.T) {
+	r := newTypedRig(t, "upsert", "create table orders (id bigint primary key, amount bigint)", "create publication large for table orders where (amount > 9)")
+	_, err := r.tryOpen(r.sink())
+	if !strings.Contains(fmt.Sprint(err), "is not part of the replica identity") {
+		t.Error(err)
+	}
+}

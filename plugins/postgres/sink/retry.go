@@ -7,6 +7,8 @@ import (
 	"net"
 	"time"
 
+	"github.com/jackc/pgx/v5/pgconn"
+
 	"github.com/twg-io/twg/plugins/postgres/pgstore"
 	"github.com/twg-io/twg/plugins/postgres/trouble"
 	"github.com/twg-io/twg/plugins/postgres/verdict"
@@ -14,10 +16,11 @@ import (
 )
 
 const (
-	featureNotSupported   = "0A000"
-	insufficientPrivilege = "42501"
-	internalError         = "XX000"
-	undefinedTable        = "42P01"
+	featureNotSupported    = "0A000"
+	insufficientPrivilege  = "42501"
+	internalError          = "XX000"
+	invalidColumnReference = "42P10"
+	undefinedTable         = "42P01"
 )
 
 // troubles outlive sessions, so that opening a new one does not renew patience.
@@ -39,6 +42,9 @@ func newTroubles(set Settings) troubles {
 func advise(err error) error {
 	if verdict.Code(err) == insufficientPrivilege && sdk.KindOf(err) != sdk.KindFatal {
 		return fmt.Errorf(`%w; grant what docs/plugins/postgres.md lists under "Privileges"`, err)
+	}
+	if pg, ok := errors.AsType[*pgconn.PgError](err); ok && pg.Code == invalidColumnReference && pg.Detail != "" && sdk.KindOf(err) != sdk.KindFatal {
+		return fmt.Errorf("%w: %s", err, pg.Detail) // only that tells of a publication which forbids updates
 	}
 	if errors.Is(err, net.ErrClosed) {
 		return fmt.Errorf("%w; the other side has ended it, or has failed over: see the server's log, idle_session_timeout, and any pooler or firewall", err)
