@@ -16,6 +16,8 @@ import (
 func TestAListingOfRefusedRecordsHoldsNoLock(t *testing.T) {
 	r := newTypedRig(t, "append")
 	h, next := r.start(streamA), int64(0)
+	// A worker's lock would pass for the listing's.
+	r.query("alter table orders_refused set (autovacuum_enabled = off)")
 	h.write(0, slices.Repeat([]event{undecodable}, 3*4096)...) // three pages
 	r.fatal(h.sink.ListRefused(t.Context(), sdk.RefusedQuery{}, func(k *sdk.RefusedRecord) error {
 		if k.Record.Position != next {
