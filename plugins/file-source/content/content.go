@@ -29,6 +29,7 @@ type Reader struct {
 	file   *os.File
 	in     io.Reader
 	expand expander // nil: the file is not compressed
+	suffix string   // the usual one of its compression
 	at     int64
 	stray  bool
 	failed error // of an expander, which must not be asked again then
@@ -69,7 +70,8 @@ func Borrow(f *os.File, name string) (*Reader, error) {
 	r := &Reader{file: f, in: from(f, 0)}
 	err := r.remember()
 	if err == nil {
-		r.expand, err = expanderOf(name, r.begin)
+		r.suffix = suffixOf(name, r.begin)
+		r.expand, err = r.expander()
 	}
 	if r.expand != nil {
 		r.in = r.expand
@@ -81,7 +83,7 @@ func Borrow(f *os.File, name string) (*Reader, error) {
 	return r, nil
 }
 
-func from(f *os.File, offset int64) io.Reader { return io.NewSectionReader(f, offset, 1<<62) }
+func from(f *os.File, offset int64) *io.SectionReader { return io.NewSectionReader(f, offset, 1<<62) }
 
 // File is the open file itself, for Stat.
 func (r *Reader) File() *os.File { return r.file }
@@ -94,6 +96,9 @@ func (r *Reader) Stray() bool { return r.stray }
 
 // Broken reports whether reading has met damage, or a content that breaks off.
 func (r *Reader) Broken() bool { return r.failed != nil && r.failed != io.EOF }
+
+// Ended reports whether a compressed content was read to its end, and found whole.
+func (r *Reader) Ended() bool { return r.failed == io.EOF }
 
 // Position is where the next Read begins.
 func (r *Reader) Position() int64 { return r.at }
@@ -120,7 +125,7 @@ func (r *Reader) Read(b []byte) (int, error) {
 func judge(err error) error {
 	var path *os.PathError
 	switch {
-	case err == nil, err == io.EOF, errors.As(err, &path):
+	case err == nil, err == io.EOF, errors.As(err, &path), errors.Is(err, ErrCorrupt):
 		return err
 	case errors.Is(err, io.ErrUnexpectedEOF):
 		return ErrCut

@@ -8,35 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-
-	"github.com/klauspost/compress/gzip"
-	"github.com/klauspost/compress/zstd"
 )
-
-func pack(t testing.TB, suffix string, content []byte) []byte {
-	t.Helper()
-	var b bytes.Buffer
-	switch suffix {
-	case ".gz":
-		w := gzip.NewWriter(&b)
-		w.Write(content)
-		if err := w.Close(); err != nil {
-			t.Fatal(err)
-		}
-	case ".zst":
-		w, err := zstd.NewWriter(&b)
-		if err != nil {
-			t.Fatal(err)
-		}
-		w.Write(content)
-		if err := w.Close(); err != nil {
-			t.Fatal(err)
-		}
-	default:
-		b.Write(content)
-	}
-	return b.Bytes()
-}
 
 func put(t testing.TB, name string, content []byte) string {
 	t.Helper()
@@ -59,7 +31,7 @@ func open(t testing.TB, path string) *Reader {
 
 func TestSeek(t *testing.T) {
 	content := bytes.Repeat([]byte("0123456789"), 30000)
-	for _, suffix := range []string{"", ".gz", ".zst"} {
+	for _, suffix := range []string{"", ".gz", ".zst", ".xz", ".zip"} {
 		r := open(t, put(t, "a"+suffix, pack(t, suffix, content)))
 		for _, at := range []int64{0, 299990, 5, 5, 123456, 300000} {
 			if err := r.SeekTo(t.Context(), at); err != nil || r.Position() != at {
@@ -88,7 +60,7 @@ func TestSeekIsCancelled(t *testing.T) {
 // TestCut: at every length a content that breaks off is told from one that is
 // whole, and from damage.
 func TestCut(t *testing.T) {
-	for _, suffix := range []string{".gz", ".zst"} {
+	for _, suffix := range []string{".gz", ".zst", ".xz", ".zip"} {
 		packed := pack(t, suffix, []byte("one\ntwo\nthree\n"))
 		for n := range len(packed) + 1 {
 			got, err := io.ReadAll(open(t, put(t, "a"+suffix, packed[:n])))
@@ -110,7 +82,10 @@ func TestOpenNothing(t *testing.T) {
 
 // fuzz expands anything: it ends, with an error that is known, and the same
 // bytes come out again after a seek.
-func fuzz(f *testing.F, suffix string) {
+func fuzz(f *testing.F, suffix string, seeds ...[]byte) {
+	for _, seed := range seeds {
+		f.Add(seed)
+	}
 	f.Add(pack(f, suffix, []byte("some\ncontent\n")))
 	f.Add(append(pack(f, suffix, []byte("a")), pack(f, suffix, []byte("b"))...))
 	f.Add([]byte("nonsense"))
@@ -120,7 +95,14 @@ func fuzz(f *testing.F, suffix string) {
 		if err := os.WriteFile(path, packed, 0o644); err != nil {
 			t.Fatal(err)
 		}
-		r := open(t, path)
+		r, err := Open(path, path)
+		if errors.Is(err, ErrForeign) {
+			return
+		}
+		check(t, err)
+		defer r.Close()
+		r.StatedSize()
+		r.EndsWith(Witness{})
 		const most = 1 << 20
 		first, err := io.ReadAll(io.LimitReader(r, most))
 		if err != nil && !errors.Is(err, ErrCut) && !errors.Is(err, ErrCorrupt) {
@@ -135,5 +117,12 @@ func fuzz(f *testing.F, suffix string) {
 	})
 }
 
-func FuzzGzip(f *testing.F) { fuzz(f, ".gz") }
-func FuzzZstd(f *testing.F) { fuzz(f, ".zst") }
+func FuzzGzip(f *testing.F)  { fuzz(f, ".gz") }
+func FuzzZstd(f *testing.F)  { fuzz(f, ".zst") }
+func FuzzBzip2(f *testing.F) { fuzz(f, ".bz2", bzipped(f, numbered(200))) }
+func FuzzXZ(f *testing.F)    { fuzz(f, ".xz", demanding(f, 40), append(demanding(f, 28), 0, 0, 0, 0)) }
+
+func FuzzZip(f *testing.F) {
+	java := sample(f, "java.zip")
+	fuzz(f, ".zip", java, java[:50], sample(f, "zip64.zip"), zipped(f, "a\n", "d/", "d/a", "__MACOSX/d/._a"))
+}

@@ -2,7 +2,6 @@ package content
 
 import (
 	"bufio"
-	"compress/bzip2"
 	"errors"
 	"io"
 	"sync"
@@ -15,7 +14,7 @@ import (
 type expander interface {
 	io.Reader
 	// reset begins with a new stream.
-	reset(io.Reader) error
+	reset(*io.SectionReader) error
 	close()
 }
 
@@ -34,7 +33,7 @@ type gzipExpander struct {
 // gzipReaders are costly to make, and a start reads the first line of every rotation.
 var gzipReaders = sync.Pool{New: func() any { return new(gzip.Reader) }}
 
-func (g *gzipExpander) reset(in io.Reader) error {
+func (g *gzipExpander) reset(in *io.SectionReader) error {
 	if g.gz == nil {
 		g.gz = gzipReaders.Get().(*gzip.Reader)
 	}
@@ -78,29 +77,12 @@ func (g *gzipExpander) close() {
 	}
 }
 
-type bzip2Expander struct{ bz io.Reader }
-
-func (z *bzip2Expander) reset(in io.Reader) error {
-	z.bz = bzip2.NewReader(in)
-	return nil
-}
-
-func (z *bzip2Expander) Read(b []byte) (int, error) {
-	n, err := z.bz.Read(b)
-	if errors.Is(err, bzip2.StructuralError("bad magic value in continuation file")) {
-		err = errStray
-	}
-	return n, err
-}
-
-func (z *bzip2Expander) close() {}
-
 // maxWindow bounds the memory of one zstd stream: that of zstd --long.
 const maxWindow = 128 << 20
 
 type zstdExpander struct{ dec *zstd.Decoder }
 
-func (z *zstdExpander) reset(in io.Reader) (err error) {
+func (z *zstdExpander) reset(in *io.SectionReader) (err error) {
 	if z.dec == nil {
 		z.dec, err = zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true), zstd.WithDecoderMaxWindow(maxWindow))
 		if err != nil {

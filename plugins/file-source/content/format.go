@@ -7,54 +7,94 @@ import (
 	"strings"
 )
 
-const gzipMagic = "\x1f\x8b"
+const (
+	gzipMagic = "\x1f\x8b"
+	xzMagic   = "\xfd7zXZ\x00"
+	zipMagic  = "PK\x03\x04"
+	// emptyZipMagic is that of the central directory's end.
+	emptyZipMagic = "PK\x05\x06"
+)
 
 // expanders are the compressions that are read, by their usual suffix.
-var expanders = map[string]func() expander{
-	".gz":  func() expander { return &gzipExpander{} },
-	".zst": func() expander { return &zstdExpander{} },
-	".bz2": func() expander { return &bzip2Expander{} },
+var expanders = map[string]func(*Reader) expander{
+	".gz":  func(*Reader) expander { return &gzipExpander{} },
+	".zst": func(*Reader) expander { return &zstdExpander{} },
+	".bz2": func(*Reader) expander { return &bzip2Expander{} },
+	".xz":  func(*Reader) expander { return &xzExpander{} },
+	".zip": func(r *Reader) expander { return &zipExpander{size: r.end.End, begin: r.begin} },
 }
 
 // foreign are formats that would come out as garbage, by their first bytes.
 var foreign = map[string]string{
-	"\xfd7zXZ\x00":             "compressed with xz; expand it, or use gzip, zstd or bzip2",
-	"\x04\x22\x4d\x18":         "compressed with lz4; expand it, or use gzip, zstd or bzip2",
-	"\x1f\x9d\x90":             "compressed with compress (.Z); expand it, or use gzip, zstd or bzip2",
-	"PK\x03\x04":               "a zip archive or a workbook; unpack it, or save it as CSV",
+	"\x04\x22\x4d\x18":         "compressed with lz4; expand it, or use gzip or zstd",
+	"\x1f\x9d\x90":             "compressed with compress (.Z); expand it, or use gzip or zstd",
+	"PK\x07\x08PK":             "a part of a split zip archive; unpack it",
 	"7z\xbc\xaf\x27\x1c":       "a 7z archive; unpack it",
 	"\xd0\xcf\x11\xe0\xa1\xb1": "an Office document; save it as CSV",
 	"PAR1\x15":                 "a Parquet file",
 }
 
 // Compressed reports whether a name is that of a compressed file.
-func Compressed(name string) bool { return expanders[suffixOf(name, nil)] != nil }
+func Compressed(name string) bool { return expanders[strings.ToLower(path.Ext(name))] != nil }
 
-// suffixOf is the suffix that fits a file's first bytes, or else the one it has.
+// XZOrZip reports whether the file is in one of those formats, whatever its name.
+func (r *Reader) XZOrZip() bool { return r.suffix == ".xz" || r.suffix == ".zip" }
+
+// suffixOf is the suffix that fits a file's first bytes, or else the one it has. Text that is
+// merely named .xz or .zip stays text, since sinks may have streams of it.
 func suffixOf(name string, begin []byte) string {
-	switch {
-	case bytes.HasPrefix(begin, []byte(gzipMagic+"\x08")):
-		return ".gz"
-	case bytes.HasPrefix(begin, []byte("\x28\xb5\x2f\xfd")):
-		return ".zst"
-	case len(begin) >= 10 && string(begin[:3]) == "BZh" && string(begin[4:10]) == "1AY&SY":
-		return ".bz2"
+	if suffix := suffixByMagic(string(begin[:min(len(begin), 10)])); suffix != "" {
+		return suffix
 	}
-	return strings.ToLower(path.Ext(name))
+	suffix := strings.ToLower(path.Ext(name))
+	if magic, ok := map[string]string{".xz": xzMagic, ".zip": zipMagic}[suffix]; ok && !bytes.HasPrefix([]byte(magic), begin) {
+		return ""
+	}
+	return suffix
 }
 
-// expanderOf returns nil for a file that is not compressed.
-func expanderOf(name string, begin []byte) (expander, error) {
+func suffixByMagic(begin string) string {
+	switch {
+	case strings.HasPrefix(begin, gzipMagic+"\x08"):
+		return ".gz"
+	case strings.HasPrefix(begin, "\x28\xb5\x2f\xfd"):
+		return ".zst"
+	case len(begin) >= 10 && begin[:3] == "BZh" && begin[4:10] == "1AY&SY":
+		return ".bz2"
+	case strings.HasPrefix(begin, xzMagic):
+		return ".xz"
+	case strings.HasPrefix(begin, zipMagic), strings.HasPrefix(begin, emptyZipMagic):
+		return ".zip"
+	}
+	return ""
+}
+
+// expander returns nil for a file that is not compressed.
+func (r *Reader) expander() (expander, error) {
+	if err := refuseForeign(r.begin); err != nil || expanders[r.suffix] == nil {
+		return nil, err
+	}
+	return expanders[r.suffix](r), nil
+}
+
+func refuseForeign(begin []byte) error {
 	for magic, what := range foreign {
 		if bytes.HasPrefix(begin, []byte(magic)) {
-			return nil, fmt.Errorf("%w but %s", ErrForeign, what)
+			return notText(what)
 		}
 	}
-	if create := expanders[suffixOf(name, begin)]; create != nil {
-		return create(), nil
-	}
-	return nil, nil
+	return nil
 }
+
+// refuseNested looks at what an archive expands to.
+func refuseNested(head []byte) error {
+	if suffixOf("", head) != "" {
+		return notText("an archive or a workbook that is compressed once more; unpack it")
+	}
+	return refuseForeign(head)
+}
+
+func notText(what string) error { return fmt.Errorf("%w but %s", ErrForeign, what) }
 
 // isTar looks at the content, because a tar archive is usually compressed.
 func isTar(head []byte) bool {

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 
 	"golang.org/x/sys/unix"
@@ -21,7 +20,10 @@ func (r *Reader) Head() ([]byte, error) {
 		head, _ = io.ReadAll(io.LimitReader(r, beginning)) // damage is reported when the records get there
 	}
 	if isTar(head) {
-		return nil, fmt.Errorf("%w but a tar archive; unpack it", ErrForeign)
+		return nil, notText("a tar archive; unpack it")
+	}
+	if r.XZOrZip() {
+		return head, refuseNested(head)
 	}
 	return head, nil
 }

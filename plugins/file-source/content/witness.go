@@ -85,6 +85,34 @@ func (r *Reader) IsCopy(ctx context.Context, w Witness) bool {
 	return w.End == 0 || err == nil && xxh3.Hash(b) == w.sum
 }
 
+// WitnessOfCopy is Witness for a compressed copy of a plain file. At the end of bzip2 content,
+// it is that of the plain file, for EndsWith.
+func (r *Reader) WitnessOfCopy(position int64) (Witness, error) {
+	if r.Ended() && position == r.at {
+		if sum, ok := r.lastSum(); ok {
+			return Witness{End: position, sum: sum}, nil
+		}
+	}
+	return r.Witness(position)
+}
+
+// EndsWith reports whether bzip2 content is quickly found to end with the bytes that w was taken of in
+// a plain file. That is no proof that it ends at w.End: the same bytes may also lie in an earlier block.
+func (r *Reader) EndsWith(w Witness) bool {
+	sum, ok := r.lastSum()
+	return ok && sum == w.sum
+}
+
+// lastSum is not ok for bytes that recur, as those of a stack trace do.
+func (r *Reader) lastSum() (sum uint64, ok bool) {
+	block := r.lastBlock()
+	at := len(block) - witnessBytes
+	if at < 0 || bytes.Index(block, block[at:]) != at {
+		return 0, false
+	}
+	return xxh3.Hash(block[at:]), true
+}
+
 // remember notes how the file begins and ends.
 func (r *Reader) remember() error {
 	info, err := r.file.Stat()

@@ -3,9 +3,7 @@ package source
 import (
 	"context"
 	"errors"
-	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/twg-io/twg/plugins/file-source/content"
 	"github.com/twg-io/twg/sdk"
@@ -14,11 +12,8 @@ import (
 // An archive is a compressed rotation. It is read like a copy of its log.
 
 // archiveAs is an archive as a stream of its own; nil if it has no first lines to go by.
-// bzip2 is left out: it states no size, and is too slow to expand at every start.
 func (s *scanner) archiveAs(log string, c rotation) *file {
-	if strings.EqualFold(filepath.Ext(c.path), ".bz2") {
-		return nil
-	}
+	s.pulse.beat() // the first line of bzip2 or xz takes a whole block
 	in, err := content.Open(c.path, log)
 	if err != nil {
 		return nil // the settings do not ask for this file, so it is no bad one
@@ -36,8 +31,15 @@ func (s *scanner) archiveAs(log string, c rotation) *file {
 	return f
 }
 
+// errDelivered: an archive holds nothing beyond what was delivered.
+var errDelivered = errors.New("the archive was read to its end")
+
 // continues makes sure that an archive holds what was delivered, from itself or from its log.
+// bzip2 is too slow to expand at every start, so its end is believed once the sink has gone on to a newer file.
 func continues(ctx context.Context, in *content.Reader, tn *turn) error {
+	if tn.superseded && tn.witness.End == tn.from && in.EndsWith(tn.witness) {
+		return errDelivered
+	}
 	if uncut(in, tn) == nil || in.IsCopy(ctx, tn.witness) {
 		return intact(ctx, in, tn)
 	}
@@ -51,6 +53,9 @@ func continues(ctx context.Context, in *content.Reader, tn *turn) error {
 func intact(ctx context.Context, in *content.Reader, tn *turn) error {
 	if err := in.SeekTo(ctx, sdk.MaxPosition); errors.Is(err, content.ErrCorrupt) {
 		return notReadable(tn.path, tn.from, err)
+	}
+	if in.Ended() && !in.Stray() && in.Position() == tn.from {
+		return errDelivered
 	}
 	return nil
 }

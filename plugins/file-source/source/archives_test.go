@@ -43,10 +43,7 @@ func leftWith(t *testing.T, h *host, dir string, rotations ...string) {
 	move(t, dir, "a.log", "gone")
 	for i, r := range rotations {
 		suffix, text, _ := strings.Cut(strings.ReplaceAll(r, " ", "\n")+"\n", "\n")
-		if strings.HasSuffix(suffix, ".gz") {
-			text = gz(t, text)
-		}
-		put(t, dir, "a.log"+suffix, text)
+		put(t, dir, "a.log"+suffix, packedAs(t, suffix, text))
 		touch(t, dir, "a.log"+suffix, i)
 	}
 	nextTick(t)
@@ -69,17 +66,19 @@ func TestCompressedWhileNotRunning(t *testing.T) {
 		"fewer lines":            {[]string{".1.gz top 2"}, "", true},
 		"a copy of the log":      {[]string{".2.gz top one", ".1.gz new"}, "", true},
 	} {
-		scene(t, name, func(t *testing.T, h *host, dir string) {
-			leftWith(t, h, dir, c.rotations...)
-			want := strings.Fields("top one " + c.want + " new")
-			for range 2 {
-				h.open(dir, logs).has(want...)
-				h.close()
-			}
-			if h.arrivedInOrder(want...); contains(h.said(), "WARN") != c.warns {
-				t.Errorf("want a warning: %t\n%s", c.warns, h.said())
-			}
-		})
+		for suffix := range packers {
+			scene(t, name+suffix, func(t *testing.T, h *host, dir string) {
+				leftWith(t, h, dir, strings.Split(strings.ReplaceAll(strings.Join(c.rotations, ","), ".gz", suffix), ",")...)
+				want := strings.Fields("top one " + c.want + " new")
+				for range 2 {
+					h.open(dir, logs).has(want...)
+					h.close()
+				}
+				if h.arrivedInOrder(want...); contains(h.said(), "WARN") != c.warns {
+					t.Errorf("want a warning: %t\n%s", c.warns, h.said())
+				}
+			})
+		}
 	}
 }
 
@@ -229,13 +228,15 @@ func TestFilesAreFollowedWhileTheSinkIsAsked(t *testing.T) {
 }
 
 func TestAnArchiveWithAWrongChecksumGivesNoLines(t *testing.T) {
-	scene(t, "but a warning", func(t *testing.T, h *host, dir string) {
-		leftWith(t, h, dir)
-		damaged := []byte(gz(t, "top\none\n"+strings.Repeat("garbled\n", 1<<14)))
-		damaged[len(damaged)-5]++
-		put(t, dir, "a.log.1.gz", string(damaged))
-		if h.open(dir, logs).has("top", "one", "new"); !contains(h.said(), "cannot be read to its end") {
-			t.Error(h.said())
-		}
-	})
+	for suffix, fromEnd := range map[string]int{".gz": 5, ".bz2": 2, ".xz": 25, ".zip": 53} {
+		scene(t, suffix, func(t *testing.T, h *host, dir string) {
+			leftWith(t, h, dir)
+			damaged := []byte(packers[suffix](t, "top\none\n"+strings.Repeat("garbled\n", 1<<14)))
+			damaged[len(damaged)-fromEnd]++
+			put(t, dir, "a.log.1"+suffix, string(damaged))
+			if h.open(dir, logs).has("top", "one", "new"); !contains(h.said(), "cannot be read to its end") || !contains(h.said(), "checksum") {
+				t.Error(h.said())
+			}
+		})
+	}
 }

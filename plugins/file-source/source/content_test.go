@@ -39,7 +39,7 @@ func zst(t testing.TB, text string) string {
 // TestCompressed: positions are those of the content, and reading goes on at
 // any of them, in members that are added too.
 func TestCompressed(t *testing.T) {
-	for suffix, pack := range map[string]func(testing.TB, string) string{".gz": gz, ".zst": zst} {
+	for suffix, pack := range map[string]func(testing.TB, string) string{".gz": gz, ".zst": zst, ".xz": xzOf} {
 		t.Run(suffix, func(t *testing.T) {
 			dir := t.TempDir()
 			path := put(t, dir, "a"+suffix, pack(t, "one\ntwo\n"))

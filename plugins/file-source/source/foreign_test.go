@@ -58,6 +58,12 @@ func TestOddFilesAreRead(t *testing.T) {
 		"gzip.tmp":   {gz(t, text), ""},
 		"a.zstd":     {zst(t, text), ""},
 		"a.bz2":      {bzipped, ""},
+		"a.xz":       {xzOf(t, text), ""},
+		"xz.gz":      {xzOf(t, text), ""},
+		"A.ZIP":      {zipOf(t, text), ""},
+		"text.xz":    {text, ""},
+		"text.zip":   {text, ""},
+		"stray.xz":   {xzOf(t, text) + "garbage", "stray bytes"},
 		"sparse.gz":  {gz(t, strings.Repeat("\x00", 200_000)+text), ""},
 		"newline.gz": {gz(t, text) + "\n", "stray bytes"},
 		"padded.gz":  {gz(t, "one\n") + gz(t, "two") + strings.Repeat("\x00", 512), "stray bytes"},
@@ -91,8 +97,8 @@ func (h *host) haltsWith(words ...string) {
 
 func TestRefusedByName(t *testing.T) {
 	for words, bytes := range map[string]string{
-		"with xz":               "\xfd7zXZ\x00\x00\n",
-		"zip archive":           "PK\x03\x04\n",
+		"with lz4":              "\x04\x22\x4d\x18\n",
+		"several files":         zipWith(t, "one\n", "a", "b"),
 		"tar archive":           gz(t, "a"+strings.Repeat("\x00", 256)+"ustar\x0000\n"),
 		`encoding = "utf-16le"`: "o\x00n\x00e\x00\n\x00",
 		`encoding = "utf-16be"`: "\x00o\x00n\x00e\x00\n",

@@ -149,7 +149,11 @@ func (w *frames) send(ctx context.Context) error {
 // witness stands for all that was taken, unless the file was cut meanwhile: then
 // some of that may be of the new content.
 func (w *frames) witness() (content.Witness, error) {
-	witness, err := w.in.Witness(w.span.Next)
+	take := w.in.Witness
+	if w.tn.archived {
+		take = w.in.WitnessOfCopy
+	}
+	witness, err := take(w.span.Next)
 	if err != nil {
 		return witness, notReadable(w.tn.path, w.span.From, err)
 	}

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"fmt"
 	"path"
 	"regexp"
 	"strings"
@@ -9,7 +10,7 @@ import (
 )
 
 const (
-	compression = `(?:\.(?:gz|zst|bz2))?`
+	compression = `(?:\.(?:gz|zst|bz2|xz|zip))?`
 	month       = `(?:0\d|1[0-2])`
 	yearFirst   = `20\d\d(?:[._-]` + month + `|` + month + `[0-3]\d)`
 )
@@ -78,6 +79,21 @@ func (s *scanner) warnOfRepeats() {
 		}
 	}
 	s.added = nil
+}
+
+// refuseRepeat keeps a log's xz and zip rotations bad files where those are skipped. A pipeline may rely on that to
+// read each line once, although its pattern matches them. A log may be missing just now, or never return if it is dated.
+func (s *scanner) refuseRepeat(name string, in *content.Reader) error {
+	if s.set.OnBadFile != "skip" || !in.XZOrZip() {
+		return nil
+	}
+	for _, log := range s.logsOf(name) {
+		if at := s.root.join(log); s.isLog(at) || path.Ext(log) == ".log" && s.root.matches(at) {
+			return fmt.Errorf("it looks like a compressed copy of %s, whose lines it would repeat; "+
+				"let the pattern match either the plain or the compressed files, or set on_bad_file = \"fail\" to read both", log)
+		}
+	}
+	return nil
 }
 
 // keepsItsStream reports whether name is log renamed, under a topic. A copy is made after its log.

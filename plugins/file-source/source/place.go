@@ -83,6 +83,9 @@ func (s *scanner) incarnation(path, name string, p *place) (string, error) {
 		return "", err
 	}
 	defer in.Close()
+	if err := s.refuseRepeat(name, in); err != nil {
+		return "", &damage{path: path, err: err}
+	}
 	complete := s.quiet(p.since) && (!s.set.Follow || s.set.LastLine == "deliver" || in.Compressed())
 	incarnation, err := s.layout.incarnationOf(in, name, complete)
 	if err == nil && incarnation == "" && s.waitsForEnd(in) {

@@ -117,7 +117,9 @@ func (p *pass) read(ctx context.Context, tn *turn) (more bool, err error) {
 
 func (p *pass) recordsOf(ctx context.Context, in *content.Reader, tn *turn) (more bool, err error) {
 	size, err := p.recognize(ctx, in, tn)
-	if err != nil {
+	if errors.Is(err, errDelivered) {
+		return false, p.finish(ctx, tn)
+	} else if err != nil {
 		return false, err
 	}
 	if err := p.begin(ctx, in, tn, size); err != nil {
@@ -166,6 +168,8 @@ func (p *pass) recognize(ctx context.Context, in *content.Reader, tn *turn) (int
 		return 0, errReplaced
 	case tn.archived:
 		return sdk.MaxPosition, continues(ctx, in, tn)
+	case in.Unlisted(): // it may yet get more files, and be refused
+		return 0, notReadable(tn.path, tn.from, content.ErrCut)
 	}
 	if err := uncut(in, tn); err != nil {
 		return 0, err

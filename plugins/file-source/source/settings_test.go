@@ -32,7 +32,7 @@ func TestDiagnostics(t *testing.T) {
 		{fmt.Sprintf(good, `,"rotated_name":"{stem}.%i.log"`), "rotated_name"},
 		{fmt.Sprintf(good, `,"rotated_name":"{stem}-*-*.log"`), "rotated_name"},
 		{fmt.Sprintf(good, `,"rotated_name":"{base}.*{name}"`), "rotated_name"},
-		{fmt.Sprintf(good, `,"rotated_name":"{stem}.*.zip"`), "rotated_name"},
+		{fmt.Sprintf(good, `,"rotated_name":"{stem}.*.lz4"`), "rotated_name"},
 		{fmt.Sprintf(good, `,"rotated_name":"a.*.log"`), "rotated_name"},
 		{fmt.Sprintf(good, `,"key":"id"`), "key"},
 		{fmt.Sprintf(good, `,"format":"ndjson","key":"/a~2"`), "key"},

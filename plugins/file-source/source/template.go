@@ -17,7 +17,7 @@ var (
 	isNumberOrDate = regexp.MustCompile(`^` + numberOrDate + `$`).MatchString
 	placeholder    = regexp.MustCompile(`\*|\{stem\}|\{name\}`)
 	// unexpanded matches the names of archives that twg cannot read.
-	unexpanded = regexp.MustCompile(`(?i)\.(?:zip|xz|lz4)$`)
+	unexpanded = regexp.MustCompile(`(?i)\.lz4$`)
 )
 
 // template is rotated_name. A nil one fits no name.
