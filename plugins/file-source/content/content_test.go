@@ -102,7 +102,6 @@ func fuzz(f *testing.F, suffix string, seeds ...[]byte) {
 		check(t, err)
 		defer r.Close()
 		r.StatedSize()
-		r.EndsWith(Witness{})
 		const most = 1 << 20
 		first, err := io.ReadAll(io.LimitReader(r, most))
 		if err != nil && !errors.Is(err, ErrCut) && !errors.Is(err, ErrCorrupt) {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/binary"
 	"io"
+	"slices"
 
 	"github.com/zeebo/xxh3"
 )
@@ -15,8 +16,8 @@ const (
 	// witnessBytes and tokenVersion are part of what sinks store.
 	witnessBytes = 1 << 10
 	tokenVersion = 1
-	// A long token has Witness.All as well.
-	shortToken, longToken = 17, 29
+	// A sealed token has Witness.Seal as well, a long one Witness.All.
+	shortToken, sealedToken, longToken = 17, 25, 29
 )
 
 // Witness is a hash of the bytes before an offset of a file. A file that is only
@@ -27,6 +28,8 @@ type Witness struct {
 	sum uint64
 	// All is of all bytes before End, or zero.
 	All Sum
+	// Seal is set if all of an archive was read. It is not stored beside All.
+	Seal Seal
 	// Stored means that it comes from a Token.
 	Stored bool
 }
@@ -35,20 +38,26 @@ type Witness struct {
 func (w Witness) Token() []byte {
 	be := binary.BigEndian
 	token := be.AppendUint64(be.AppendUint64([]byte{tokenVersion}, uint64(w.End)), w.sum)
-	if w.All.Len == 0 {
-		return token
+	switch {
+	case w.All.Len > 0:
+		return be.AppendUint32(be.AppendUint64(token, uint64(w.All.Checked)), w.All.crc)
+	case w.Seal != 0:
+		return be.AppendUint64(token, uint64(w.Seal))
 	}
-	return be.AppendUint32(be.AppendUint64(token, uint64(w.All.Checked)), w.All.crc)
+	return token
 }
 
 // ParseWitness reads a Token. Anything else is the zero Witness.
 func ParseWitness(token []byte) Witness {
-	if len(token) != shortToken && len(token) != longToken || token[0] != tokenVersion || token[1] != 0 {
+	if !slices.Contains([]int{shortToken, sealedToken, longToken}, len(token)) || token[0] != tokenVersion || token[1] != 0 {
 		return Witness{}
 	}
 	be := binary.BigEndian
 	w := Witness{End: int64(be.Uint64(token[1:])), sum: be.Uint64(token[9:]), Stored: true}
-	if rest := token[shortToken:]; len(rest) > 0 {
+	switch rest := token[shortToken:]; len(token) {
+	case sealedToken:
+		w.Seal = Seal(be.Uint64(rest))
+	case longToken:
 		w.All = Sum{Len: w.End, Checked: int64(be.Uint64(rest)), crc: be.Uint32(rest[8:])}
 	}
 	return w
@@ -83,34 +92,6 @@ func (r *Reader) IsCopy(ctx context.Context, w Witness) bool {
 	}
 	_, err := io.ReadFull(r, b)
 	return w.End == 0 || err == nil && xxh3.Hash(b) == w.sum
-}
-
-// WitnessOfCopy is Witness for a compressed copy of a plain file. At the end of bzip2 content,
-// it is that of the plain file, for EndsWith.
-func (r *Reader) WitnessOfCopy(position int64) (Witness, error) {
-	if r.Ended() && position == r.at {
-		if sum, ok := r.lastSum(); ok {
-			return Witness{End: position, sum: sum}, nil
-		}
-	}
-	return r.Witness(position)
-}
-
-// EndsWith reports whether bzip2 content is quickly found to end with the bytes that w was taken of in
-// a plain file. That is no proof that it ends at w.End: the same bytes may also lie in an earlier block.
-func (r *Reader) EndsWith(w Witness) bool {
-	sum, ok := r.lastSum()
-	return ok && sum == w.sum
-}
-
-// lastSum is not ok for bytes that recur, as those of a stack trace do.
-func (r *Reader) lastSum() (sum uint64, ok bool) {
-	block := r.lastBlock()
-	at := len(block) - witnessBytes
-	if at < 0 || bytes.Index(block, block[at:]) != at {
-		return 0, false
-	}
-	return xxh3.Hash(block[at:]), true
 }
 
 // remember notes how the file begins and ends.

@@ -35,9 +35,8 @@ func (s *scanner) archiveAs(log string, c rotation) *file {
 var errDelivered = errors.New("the archive was read to its end")
 
 // continues makes sure that an archive holds what was delivered, from itself or from its log.
-// bzip2 is too slow to expand at every start, so its end is believed once the sink has gone on to a newer file.
 func continues(ctx context.Context, in *content.Reader, tn *turn) error {
-	if tn.superseded && tn.witness.End == tn.from && in.EndsWith(tn.witness) {
+	if in.EndsAt(tn.from, tn.witness.Seal) {
 		return errDelivered
 	}
 	if uncut(in, tn) == nil || in.IsCopy(ctx, tn.witness) {
@@ -54,10 +53,20 @@ func intact(ctx context.Context, in *content.Reader, tn *turn) error {
 	if err := in.SeekTo(ctx, sdk.MaxPosition); errors.Is(err, content.ErrCorrupt) {
 		return notReadable(tn.path, tn.from, err)
 	}
-	if in.Ended() && !in.Stray() && in.Position() == tn.from {
+	if in.Seal(tn.from) != 0 {
 		return errDelivered
 	}
 	return nil
+}
+
+// finishDelivered has the sink remember where an archive ends, if it took expanding to learn that.
+func (p *pass) finishDelivered(ctx context.Context, in *content.Reader, tn *turn) error {
+	if in.Ended() && tn.from > 0 && p.limits.OnlyIncarnation == "" {
+		if err := p.out.send(ctx); err != nil {
+			return err
+		}
+	}
+	return p.finish(ctx, tn)
 }
 
 func plainLabels(rotations []rotation) (labels []string) {

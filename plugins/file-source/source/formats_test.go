@@ -125,7 +125,7 @@ func garbleMiddle(t *testing.T, path string) {
 
 func TestOldRotationsAreNotExpandedAtAStart(t *testing.T) {
 	lines, text := upload(30000)
-	for _, suffix := range []string{".bz2", ".xz", ".zip"} {
+	for _, suffix := range []string{".bz2", ".zst", ".xz", ".zip"} {
 		for _, readFromIt := range []bool{false, true} {
 			scene(t, fmt.Sprint(suffix, readFromIt), func(t *testing.T, h *host, dir string) {
 				put(t, dir, "a.log", map[bool]string{false: text, true: text[:100]}[readFromIt])
@@ -156,6 +156,7 @@ func TestTheRestOfBzip2IsFound(t *testing.T) {
 	}{
 		"although it ends as what was read": {filler + "\n" + text, false},
 		"although the sink has gone on":     {"late\n", true},
+		"although both are so":              {filler + "\n" + text, true},
 	} {
 		scene(t, name, func(t *testing.T, h *host, dir string) {
 			put(t, dir, "a.log", text)
@@ -170,6 +171,17 @@ func TestTheRestOfBzip2IsFound(t *testing.T) {
 			h.open(dir, logs).has(strings.Fields(text + c.rest + "new")...)
 		})
 	}
+}
+
+func TestASealedRotationMayBeCompressedAnew(t *testing.T) {
+	scene(t, "", func(t *testing.T, h *host, dir string) {
+		leftWith(t, h, dir, ".1.bz2 top one")
+		h.open(dir, logs).has("top", "one", "new")
+		h.close()
+		must(t, os.Remove(dir+"/a.log.1.bz2"))
+		put(t, dir, "a.log.1.zst", zst(t, "top\none\nlate\n"))
+		h.open(dir, logs).has("top", "one", "late", "new")
+	})
 }
 
 func packedAs(t testing.TB, name, text string) string {

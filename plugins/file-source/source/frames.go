@@ -149,11 +149,7 @@ func (w *frames) send(ctx context.Context) error {
 // witness stands for all that was taken, unless the file was cut meanwhile: then
 // some of that may be of the new content.
 func (w *frames) witness() (content.Witness, error) {
-	take := w.in.Witness
-	if w.tn.archived {
-		take = w.in.WitnessOfCopy
-	}
-	witness, err := take(w.span.Next)
+	witness, err := w.in.Witness(w.span.Next)
 	if err != nil {
 		return witness, notReadable(w.tn.path, w.span.From, err)
 	}
@@ -163,7 +159,20 @@ func (w *frames) witness() (content.Witness, error) {
 	if w.sum != nil && w.sum.Len == witness.End {
 		witness.All = *w.sum
 	}
-	return witness, nil
+	return w.sealed(witness), nil
+}
+
+// sealed spares later starts the expanding of an archive. If that added nothing,
+// the witness stays the log's, which fits the same lines in any other compression.
+func (w *frames) sealed(witness content.Witness) content.Witness {
+	if !w.tn.archived {
+		return witness
+	}
+	if w.span.Next == w.span.From && w.tn.witness.End > 0 {
+		witness = w.tn.witness
+	}
+	witness.All, witness.Seal = content.Sum{}, w.in.Seal(w.span.Next)
+	return witness
 }
 
 // tooLong is the error for the next record.

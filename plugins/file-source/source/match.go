@@ -24,16 +24,9 @@ func (s *scanner) placeArchive(l *lineage, a *ancestor, known recollection) {
 	}
 	a.copied = l.live != nil && sameOrigin(a.file.stream, l.live.stream)
 	if a.file == a.archive {
-		a.file.rotatedOf, a.file.superseded = l, l.wentBeyond(*a, known)
+		a.file.rotatedOf = l
 		s.pins.keepIfSpare(a.file)
 	}
-}
-
-// wentBeyond reports whether the sink has begun a file that was written after a.
-func (l *lineage) wentBeyond(a ancestor, known recollection) bool {
-	heads := l.heads()
-	newer := heads[slices.Index(heads, a.head)+1:]
-	return slices.ContainsFunc(newer, func(head sdk.Stream) bool { return len(known.begun(head)) > 0 })
 }
 
 // streamIn is nil for an archive that may be another's twin, or is older than all that the sink has.

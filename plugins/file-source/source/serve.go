@@ -118,7 +118,7 @@ func (p *pass) read(ctx context.Context, tn *turn) (more bool, err error) {
 func (p *pass) recordsOf(ctx context.Context, in *content.Reader, tn *turn) (more bool, err error) {
 	size, err := p.recognize(ctx, in, tn)
 	if errors.Is(err, errDelivered) {
-		return false, p.finish(ctx, tn)
+		return false, p.finishDelivered(ctx, in, tn)
 	} else if err != nil {
 		return false, err
 	}

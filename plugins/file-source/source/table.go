@@ -48,8 +48,6 @@ type file struct {
 	copy string
 	// archived is set if that copy is compressed.
 	archived *content.Size
-	// superseded: it is an archive, and the sink has begun a newer file of its log.
-	superseded bool
 	// stored: at a start, the sink held a part of it. begun: it did, or had it begin
 	// anew, as twg reset does.
 	stored, begun bool

@@ -37,7 +37,7 @@ type turn struct {
 	shrankAfter            time.Time
 	sighted                sighting
 	last, gone, final, cut bool
-	archived, superseded   bool
+	archived               bool
 
 	cancel context.CancelFunc
 	done   chan struct{}
@@ -45,7 +45,7 @@ type turn struct {
 
 func turnOf(f *file) *turn {
 	return &turn{
-		file: f, run: f.run, from: f.next, path: f.path, since: f.since, first: !f.caught, archived: f.archived != nil, superseded: f.superseded,
+		file: f, run: f.run, from: f.next, path: f.path, since: f.since, first: !f.caught, archived: f.archived != nil,
 		name: f.name, copy: f.copy, pin: f.pin, witness: f.witness, modified: f.known.mtime, trail: f.trail, shrankAfter: f.shrankAfter,
 		last: f.last, gone: f.gone || f.placeholder, rotatedOf: f.rotatedOf, final: f.final, cut: f.cut, sighted: f.sighted, done: make(chan struct{}),
 	}
