@@ -51,13 +51,20 @@ func expand(r *bufio.Reader) (io.ReadCloser, error) {
 	return io.NopCloser(r), nil
 }
 
+const saveAsText = "; save its records as CSV or JSON"
+
+// binaryFormats say what a file is, by its first bytes, and what to do about it.
 var binaryFormats = map[string]string{
-	"PK\x03\x04": "a workbook or a zip archive", "\xd0\xcf\x11\xe0": "a workbook", "PAR1": "a Parquet file", "Obj\x01": "an Avro container",
+	"PK\x03\x04":       "a workbook or a zip archive; save a workbook as CSV, and unpack an archive for the sample, as with unzip -p",
+	"\xfd7zX":          "compressed with xz; expand it for the sample, as with xz -dk",
+	"\xd0\xcf\x11\xe0": "a workbook" + saveAsText,
+	"PAR1":             "a Parquet file" + saveAsText,
+	"Obj\x01":          "an Avro container" + saveAsText,
 }
 
 func checkText(text []byte) error {
 	if what, ok := binaryFormats[string(text[:min(len(text), 4)])]; ok {
-		return fmt.Errorf("this is %s; save its records as CSV or JSON", what)
+		return fmt.Errorf("this is %s", what)
 	}
 	if bytes.HasPrefix(text, []byte("```")) {
 		return errors.New("the text is wrapped in a Markdown fence; delete the lines with ```")
