@@ -14,6 +14,7 @@ import (
 func (s *scanner) vacate(p *place) {
 	delete(s.places, p.name)
 	s.troubles.over(p)
+	s.dropIfStale(p)
 	switch {
 	case p.file == nil:
 	case p.file.path == s.root.join(p.name) && s.wasRewritten(p):
@@ -90,6 +91,7 @@ func (s *scanner) follow(p *place, placed bool) bool {
 	case f.strayed:
 		s.table.rewritten(p.file)
 		s.lose(p.name, p.file)
+		s.stale = append(s.stale, p.file)
 	case f.last:
 	case changed && !placed:
 		if next := s.places[p.name]; next != nil && next.file != nil {

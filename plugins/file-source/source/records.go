@@ -130,7 +130,7 @@ func (p *pass) tellEnd(in *content.Reader, tn *turn, size int64) (err error) {
 	if p.set.Follow {
 		end, err = lastLineEnd(in.File(), size)
 	}
-	if err != nil {
+	if err != nil && err != io.EOF { // it is shorter by now, or its size was a cached one
 		return notReadable(tn.path, tn.from, err)
 	}
 	if end > tn.from {

@@ -19,6 +19,7 @@ const recentRotations = 32
 func (s *scanner) resumeRotated(ctx context.Context) {
 	var due []*place
 	var withArchives []*lineage
+	s.reviewStale()
 	dirs := newSurvey()
 	for _, p := range s.places {
 		if !p.resumed || s.isDueForReview(p) {

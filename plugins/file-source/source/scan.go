@@ -36,6 +36,8 @@ type scanner struct {
 	// dangling ends a message with a matching link that leads nowhere, if there is one.
 	dangling string
 	pins     pins
+	// stale are files whose pins were lost before they were known to be read.
+	stale []*file
 	// recut are the places whose trails this look is to follow.
 	recut []*place
 	// added are the names at which this look has found a new stream.

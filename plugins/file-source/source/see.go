@@ -25,6 +25,7 @@ func (s *scanner) see(name string, now seen) error {
 		return s.identify(name, p)
 	case p.file == nil:
 	case s.table.isStray(p.file):
+		s.dropIfStale(p) // a file server may have given its inode to the new file
 		s.rewritten(p)
 		return s.identify(name, p)
 	case !same:
