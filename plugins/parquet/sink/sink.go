@@ -6,14 +6,12 @@ package sink
 import (
 	"context"
 	"errors"
-	"log/slog"
 	"sync"
 
 	"github.com/twg-io/twg/plugins/parquet/dirlog"
 	"github.com/twg-io/twg/plugins/parquet/disk"
 	"github.com/twg-io/twg/plugins/parquet/lanes"
 	"github.com/twg-io/twg/plugins/parquet/merge"
-	"github.com/twg-io/twg/plugins/parquet/repair"
 	"github.com/twg-io/twg/plugins/parquet/trouble"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/sinkkit"
@@ -22,7 +20,7 @@ import (
 // Sink implements sdk.Sink, sdk.Replayer, sdk.Inventory, sdk.RefusedLister and sdk.RecoveryStore.
 type Sink struct {
 	dial     func(path string, create bool) (disk.Dir, error)
-	warned   sync.Once // of old or damaged files
+	warned   sync.Once // of the directory's state
 	trouble  trouble.Watch
 	sessions sinkkit.Sessions[*writer]
 
@@ -90,15 +88,6 @@ func (s *Sink) settings() Settings {
 	return *s.set
 }
 
-// warnOfOldFiles gives advice only: a file that it cannot read is reported by
-// whoever needs that file.
-func warnOfOldFiles(ctx context.Context, l *dirlog.Log) {
-	if needed, _ := repair.Needed(ctx, l); needed {
-		slog.Warn("the directory has files of an earlier twg that Spark and some other readers cannot open or filter correctly; they can be repaired while this host runs",
-			"command", "twg lake repair "+l.Path())
-	}
-}
-
 // Open implements sdk.Sink. It waits until the previous session's work has
 // been committed or aborted.
 func (s *Sink) Open(ctx context.Context, ses sdk.Session) (sdk.Writer, error) {
@@ -108,11 +97,7 @@ func (s *Sink) Open(ctx context.Context, ses sdk.Session) (sdk.Writer, error) {
 		if err != nil {
 			return nil, err
 		}
-		if set.typed() {
-			s.warned.Do(func() { warnOfDamage(ctx, dir.Tables) })
-		} else {
-			s.warned.Do(func() { warnOfOldFiles(ctx, dir.Log) })
-		}
+		s.warned.Do(func() { warnOfDirectory(ctx, dir, set, ses.Role) })
 		w, err := newWriter(ctx, dir, set, ses, func(err error) error { return s.judge(set, writing, err) })
 		if err != nil {
 			s.forget(dir.Log)
