@@ -23,6 +23,7 @@ func TestRelease(t *testing.T) {
 	tree := only(t, dir, "*")
 	t.Run("archive", func(t *testing.T) { archiveIsComplete(t, tree) })
 	t.Run("main job", func(t *testing.T) { mainJob(t, tree) })
+	t.Run("crash", func(t *testing.T) { crashIsRestarted(t, tree) })
 	t.Run("package", func(t *testing.T) { packageInstalls(t, deb) })
 }
 
