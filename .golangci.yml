@@ -1,7 +1,7 @@
 version: "2"
 
 run:
-  build-tags: [services, soak]
+  build-tags: [services, soak, power]
   timeout: 20m
 
 linters:

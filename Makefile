@@ -17,7 +17,7 @@ MODE   ?=
 WHAT   ?= fast
 export ROWS RUNS ONLY PROFILE BASE PEERS
 
-.PHONY: build dist run test soak faults bench model generate fmt clean
+.PHONY: build dist run test soak power faults bench model generate fmt clean
 
 build:
 	$(GO) build -ldflags "$$(packaging/version.sh ldflags)" -o bin/ ./cmd/twg
@@ -41,6 +41,10 @@ test:
 # every build with a known flaw.
 soak:
 	@test/soak.sh
+
+# Power cuts under the Parquet sink, on loop devices; needs root.
+power:
+	$(GO) test -tags power -count 1 -timeout 30m -run PowerCuts ./test/sources
 
 # Kill -9 at seeded moments on real processes; the last line is the verdict.
 # MUTANT=commit-on-send, no-fsync or skip-coverage must be caught. BROKER=kafka:
