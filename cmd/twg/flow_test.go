@@ -43,9 +43,24 @@ func TestStuckExitCode(t *testing.T) {
 // it.
 func TestMemoryReader(t *testing.T) {
 	const limit = 1 << 20 // below what any machine gives
-	resident, got := memoryReader(fakeLauncher{}, limit, slog.New(slog.DiscardHandler))()
+	resident, got := memoryReader(fakeLauncher{}, limit, 0, slog.New(slog.DiscardHandler))()
 	if got != limit || resident < limit {
 		t.Errorf("resident %d, limit %d", resident, got)
+	}
+}
+
+func TestACgroupBelowThePlanIsWarnedOf(t *testing.T) {
+	for u, warns := range map[hostmemory.Usage]bool{
+		{Limit: 120 << 20, From: "cgroup"}:       true,
+		{Limit: 600 << 20, From: "cgroup"}:       false,
+		{Limit: 120 << 20, From: "memory_limit"}: false, // validation has said so
+		{}:                                       false,
+	} {
+		var said strings.Builder
+		warnOfCgroup(slog.New(slog.NewTextHandler(&said, nil)), u, 600<<20)
+		if strings.Contains(said.String(), `limit="120 MiB" planned="600 MiB"`) != warns || !warns && said.Len() > 0 {
+			t.Errorf("%+v: %q", u, &said)
+		}
 	}
 }
 

@@ -99,7 +99,7 @@ func (r *run) all(ctx context.Context, f *checkedFile) error {
 	}
 	onKill(l.kill)
 	defer l.close()
-	r.memory = memoryReader(l, f.config.MemoryLimit, r.log)
+	r.memory = memoryReader(l, f.config.MemoryLimit, memoryCeilings(f).Usual, r.log)
 	closeAdmin, err := r.serveAdmin(ctx, f.config.Admin)
 	if err != nil {
 		return err

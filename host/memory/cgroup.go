@@ -23,18 +23,18 @@ func (r *Reader) cgroupLimit() int64 {
 		if len(parts) != 3 {
 			continue
 		}
-		if n := r.limitOf(parts[0], parts[1], parts[2]); n > 0 && (least == 0 || n < least) {
-			least = n
-		}
+		least = smaller(least, r.limitOf(parts[0], parts[1], parts[2]))
 	}
 	return least
 }
 
-// limitOf is the limit of one line of /proc/self/cgroup.
+// limitOf is the limit of one line of /proc/self/cgroup. memory.high counts as one: without
+// swap, the kernel all but stops the processes above it.
 func (r *Reader) limitOf(hierarchy, controllers, group string) int64 {
 	switch {
 	case hierarchy == "0" && controllers == "":
-		return r.smallestLimitUpward(group, "memory.max", "sys/fs/cgroup", "sys/fs/cgroup/unified")
+		mounts := []string{"sys/fs/cgroup", "sys/fs/cgroup/unified"}
+		return smaller(r.smallestLimitUpward(group, "memory.max", mounts...), r.smallestLimitUpward(group, "memory.high", mounts...))
 	case strings.Contains(","+controllers+",", ",memory,"):
 		return r.smallestLimitUpward(group, "memory.limit_in_bytes", "sys/fs/cgroup/memory")
 	}
@@ -47,15 +47,21 @@ func (r *Reader) smallestLimitUpward(group, file string, mounts ...string) int64
 	least := int64(0)
 	for _, mount := range mounts {
 		for at := path.Clean("/" + group); ; at = path.Dir(at) {
-			if n := r.readLimit(mount, at, file); n > 0 && (least == 0 || n < least) {
-				least = n
-			}
+			least = smaller(least, r.readLimit(mount, at, file))
 			if at == "/" {
 				break
 			}
 		}
 	}
 	return least
+}
+
+// smaller compares limits, of which 0 is none.
+func smaller(a, b int64) int64 {
+	if a <= 0 || b <= 0 {
+		return max(a, b, 0)
+	}
+	return min(a, b)
 }
 
 // readLimit reads a limit; 0: there is none.
