@@ -3,6 +3,7 @@ package wire
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/twg-io/twg/internal/twgpb"
 	"github.com/twg-io/twg/sdk"
@@ -39,7 +40,23 @@ func (s *sourceSession) settleBatches(ctx context.Context) error {
 	}
 }
 
+// AwaitDrain reports whether the host has begun to drain the source, or does so within d.
+// A host that does is stopping. For any other plugin it returns false at once.
+func (s *Server) AwaitDrain(d time.Duration) bool {
+	if !s.drains.Load() {
+		return false
+	}
+	select {
+	case <-s.drained:
+		return true
+	case <-time.After(d):
+		return false
+	}
+}
+
 func (r *sourceRun) drain(m *twgpb.Drain) error {
+	s := r.server.s
+	s.drainedOnce.Do(func() { close(s.drained) })
 	return r.drains.do(func() {
 		err := errors.New("the source declares Drains, but its Reader is no sdk.Drainer")
 		if d, ok := r.reader.(sdk.Drainer); ok {

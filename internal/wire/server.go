@@ -35,6 +35,10 @@ type Server struct {
 	written atomic.Bool
 	// typed: the plugin is a typed sink, and the host knows the feature for that.
 	typed atomic.Bool
+	// drains: the plugin is a source with that capability. drained is closed once the host has used it.
+	drains      atomic.Bool
+	drained     chan struct{}
+	drainedOnce sync.Once
 
 	offersBypass bool
 	bypasses     bypasses
@@ -44,7 +48,7 @@ type Server struct {
 
 // NewServer serves p, which is an sdk.Source or an sdk.Sink.
 func NewServer(p sdk.Plugin, opt Options) *Server {
-	return &Server{plugin: p, opt: opt, turn: make(chan struct{}, 1), stop: make(chan struct{}),
+	return &Server{plugin: p, opt: opt, turn: make(chan struct{}, 1), stop: make(chan struct{}), drained: make(chan struct{}),
 		bypasses: bypasses{waiting: map[uint64]net.Conn{}}}
 }
 
@@ -174,6 +178,7 @@ func (p pluginServer) Configure(_ context.Context, r *twgpb.ConfigureRequest) (*
 	caps, diags := p.s.plugin.Configure(sdk.NewSettings(r.Settings).WithContracts(each(r.Contracts, fromContract)))
 	both := agreed(r.Features, features(p.s.offersBypass))
 	p.s.typed.Store(caps.Typed() && slices.Contains(both, featureTable))
+	p.s.drains.Store(caps.Drains)
 	p.s.written.Store(slices.Contains(both, featureWritten))
 	if !p.s.written.Load() {
 		caps.DurableFlush = false

@@ -30,13 +30,17 @@ const settleTime = 5 * time.Second
 // writes behind the caller's back and cannot be asked when it has.
 const flushTime = 200 * time.Millisecond
 
+// drainNotice is how long a host may take to act on a SIGTERM that it got together with its
+// plugins, as it does under systemd's default KillMode.
+const drainNotice = 2 * time.Second
+
 // Main serves p, an sdk.Source or an sdk.Sink, to the host that started this
 // process, and does not return before the host is done with it. It sets
 // slog's default logger: what a plugin logs there goes to the host.
 //
 // The process ends by itself within ten seconds after the host is gone.
 // SIGINT and SIGHUP are ignored (they are the host's to act on); SIGTERM ends
-// the session in good order.
+// the session in good order, unless the host is stopping too and drains the source.
 func Main(p sdk.Plugin) {
 	if len(os.Args) == 2 && os.Args[1] == "--describe" {
 		os.Exit(describe(os.Stdout, p))
@@ -99,6 +103,9 @@ func onTerm(server *wire.Server) {
 	signal.Notify(term, syscall.SIGTERM)
 	go func() {
 		<-term
+		if server.AwaitDrain(drainNotice) {
+			return // the host ends this process once it has all records
+		}
 		server.Stop()
 		settle(server)
 		time.Sleep(flushTime)
