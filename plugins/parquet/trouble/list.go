@@ -22,7 +22,7 @@ var rules = []rule{
 	{[]syscall.Errno{syscall.EMFILE, syscall.ENFILE, syscall.ENOMEM, syscall.ENOLCK}, forever, "raise the limit on open files, memory or locks"},
 	{[]syscall.Errno{syscall.EIO, syscall.ESTALE, syscall.ETIMEDOUT, syscall.ENOTCONN, syscall.EAGAIN, syscall.EBUSY, syscall.EINTR}, 15 * time.Minute, "check the disk or the mount"},
 	{[]syscall.Errno{syscall.EACCES, syscall.EPERM}, 5 * time.Minute, "let twg's user read and write the directory; after a command under sudo, chown -R it"},
-	{[]syscall.Errno{syscall.EROFS}, 5 * time.Minute, "check the mount; under systemd, create the directory and add it to the service's ReadWritePaths"},
+	{[]syscall.Errno{syscall.EROFS}, 5 * time.Minute, "check the mount, and the kernel's log for disk errors; under systemd, create the directory and add it to the service's ReadWritePaths"},
 	{[]syscall.Errno{syscall.ENOENT, syscall.ENOTDIR}, 5 * time.Minute, "mount or restore the directory, or correct dir"},
 	{[]syscall.Errno{syscall.EFBIG}, 0, "lower max_file_bytes, or raise the limit on file size"},
 	{[]syscall.Errno{syscall.ENAMETOOLONG, syscall.ELOOP}, 0, "correct dir"},
