@@ -2,6 +2,7 @@ package source
 
 import (
 	"io"
+	"os"
 	"slices"
 )
 
@@ -10,13 +11,17 @@ import (
 
 // dropIfStale closes a pin that cannot be read any more.
 func (s *scanner) dropIfStale(p *place) {
-	if p.pin == nil || p.file == nil {
-		return
-	}
-	if _, err := p.pin.ReadAt(make([]byte, 1), 0); err != nil && err != io.EOF {
+	if p.pin != nil && p.file != nil && isStale(p.pin) {
 		s.pins.unpin(p)
 		s.stale = append(s.stale, p.file)
 	}
+}
+
+// isStale asks twice, since either answer may come from the mount's cache.
+func isStale(pin *os.File) bool {
+	_, statErr := pin.Stat()
+	_, err := pin.ReadAt(make([]byte, 1), 0)
+	return statErr != nil || err != nil && err != io.EOF
 }
 
 // reviewStale has a log's rotations resumed again once the host has given up the
