@@ -70,14 +70,3 @@ func (s *scanner) isTakenUp(t *trail, c *file) bool {
 	isCopy := func(f *file) bool { return f != nil && f.stream == c.stream && f.path == c.path }
 	return s.set.byName() && (isCopy(t.of) || isCopy(s.table.of(c.stream)))
 }
-
-// warnOfInodes looks once, when there are files: until then the mount may be missing.
-func (s *scanner) warnOfInodes() {
-	if s.set.Identity != "auto" || s.mountChecked || s.count == 0 {
-		return
-	}
-	if s.mountChecked = true; s.isFUSE(s.root.dir) {
-		s.log.Warn(`this is a FUSE mount, whose inode numbers may change, so that files are read again or mistaken for each other; `+
-			`set identity = "name", which reads them again once, or "inode" if ls -i shows the same after a remount`, "path", s.set.Path)
-	}
-}

@@ -163,21 +163,22 @@ func TestByNameAReplacementWithTheSameEndsIsRead(t *testing.T) {
 	})
 }
 
-func TestAFUSEMountIsWarnedOfUntilTheUserHasChosen(t *testing.T) {
+func TestAMountIsWarnedOfUntilTheUserHasChosen(t *testing.T) {
 	for name, c := range map[string]struct {
-		fuse     bool
-		settings string
-		warnings int
+		mount          mount
+		settings, says string
+		warnings       int
 	}{
-		"by default": {true, "", 1},
-		"by name":    {true, byName, 0},
-		"by inode":   {true, `,"identity":"inode"`, 0},
-		"a disk":     {false, "", 0},
+		"FUSE":     {fuseMount, "", "a FUSE mount", 1},
+		"SMB":      {smbMount, "", "mount it with nolease", 1},
+		"by name":  {fuseMount, byName, "WARN", 0},
+		"by inode": {smbMount, `,"identity":"inode"`, "WARN", 0},
+		"a disk":   {otherMount, "", "WARN", 0},
 	} {
 		scene(t, name, func(t *testing.T, h *host, dir string) {
-			h.tune = func(s *Source) { s.isFUSE = func(string) bool { return c.fuse } }
+			h.tune = func(s *Source) { s.mountOf = func(string) mount { return c.mount } }
 			put(t, dir, "a.log", "one\n")
-			if h.open(dir, logs+c.settings).has("one"); strings.Count(h.said(), "a FUSE mount") != c.warnings {
+			if h.open(dir, logs+c.settings).has("one"); strings.Count(h.said(), c.says) != c.warnings {
 				t.Error(h.said())
 			}
 		})

@@ -26,7 +26,7 @@ type reader struct {
 	quantum  int64
 
 	openFile func(path string) (*os.File, error)
-	isFUSE   func(path string) bool
+	mountOf  func(path string) mount
 	troubles troubles
 	pulse    pulse
 	notices  notices
@@ -44,7 +44,7 @@ func (s *Source) open(set *Settings, log *slog.Logger, ev sdk.Events) *reader {
 	ctx, cancel := context.WithCancel(context.Background())
 	r := &reader{
 		set: set, log: log, events: ev, limits: ev.Limits(), table: newTable(ev.Limits().Wants),
-		dirs: newDirCache(set, s.readDir), mostHeld: s.mostHeld, quantum: s.quantum, openFile: s.openFile, isFUSE: s.isFUSE,
+		dirs: newDirCache(set, s.readDir), mostHeld: s.mostHeld, quantum: s.quantum, openFile: s.openFile, mountOf: s.mountOf,
 		lookAgain: make(chan struct{}, 1), cancel: cancel,
 	}
 	r.root = newRoot(set, func(dir string) ([]os.DirEntry, error) { r.pulse.beat(); return s.readDir(dir) })

@@ -182,7 +182,7 @@ func (s *scanner) lookAround(ctx context.Context) error {
 	if err := s.list(ctx); err != nil {
 		return err
 	}
-	s.warnOfInodes()
+	s.warnOfMount()
 	s.warnOfRepeats()
 	s.followTrails()
 	s.followDeparted()

@@ -16,7 +16,7 @@ type Settings struct {
 	Pattern string `twg:"pattern" default:"*" validate:"min=1" doc:"which files to read under the directory, like *.log or 2026/**/*.csv.gz; * and ? stop at a slash, ** does not"`
 	Topic   string `twg:"topic" doc:"one topic for all files instead of their paths, so that a renamed file remains the same stream"`
 
-	Identity    string `twg:"identity" default:"auto" validate:"oneof=auto|inode|name" doc:"what tells files apart, besides their first line. name: their path, for mounts whose inodes change; auto: inode, with a warning on a FUSE mount"`
+	Identity    string `twg:"identity" default:"auto" validate:"oneof=auto|inode|name" doc:"what tells files apart, besides their first line. name: their path, for mounts whose inodes change; auto: inode, with a warning on a FUSE or SMB mount"`
 	RotatedDir  string `twg:"rotated_dir" doc:"where rotation moves old logs, like logrotate's olddir: absolute, or relative to each log's directory; * stands for a number or date"`
 	RotatedName string `twg:"rotated_name" doc:"how rotations are named, if twg does not know: {stem}.*.log for app.1.log; * stands for a number or date"`
 

@@ -31,13 +31,13 @@ type Source struct {
 	quantum  int64
 	openFile func(path string) (*os.File, error)
 	readDir  readDir
-	isFUSE   func(path string) bool
+	mountOf  func(path string) mount
 }
 
 // New returns a source that logs to log; nil: to what is the default logger
 // when it is opened.
 func New(log *slog.Logger) *Source {
-	return &Source{log: log, mostHeld: maxHeld, mostPins: pinBudget(), quantum: quantum, openFile: content.OpenFile, readDir: os.ReadDir, isFUSE: isFUSE}
+	return &Source{log: log, mostHeld: maxHeld, mostPins: pinBudget(), quantum: quantum, openFile: content.OpenFile, readDir: os.ReadDir, mountOf: mountOf}
 }
 
 // Describe implements sdk.Plugin.

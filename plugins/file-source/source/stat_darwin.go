@@ -15,4 +15,4 @@ func originOf(f *os.File) (origin, error) {
 	return origin{st.Ino, max(0, st.Btim.Nano())}, nil
 }
 
-func isFUSE(string) bool { return false }
+func mountOf(string) mount { return otherMount }

@@ -18,7 +18,12 @@ func originOf(f *os.File) (origin, error) {
 	return origin{st.Ino, st.Btime.Sec*1e9 + int64(st.Btime.Nsec)}, nil
 }
 
-func isFUSE(path string) bool {
+var mountsByMagic = map[uint32]mount{unix.FUSE_SUPER_MAGIC: fuseMount, unix.CIFS_SUPER_MAGIC: smbMount, unix.SMB2_SUPER_MAGIC: smbMount}
+
+func mountOf(path string) mount {
 	var st unix.Statfs_t
-	return unix.Statfs(path, &st) == nil && st.Type == unix.FUSE_SUPER_MAGIC
+	if unix.Statfs(path, &st) != nil {
+		return otherMount
+	}
+	return mountsByMagic[uint32(st.Type)]
 }
