@@ -28,6 +28,12 @@ var expanders = map[string]func(*Reader) expander{
 var foreign = map[string]string{
 	"\x04\x22\x4d\x18":         "compressed with lz4; expand it, or use gzip or zstd",
 	"\x1f\x9d\x90":             "compressed with compress (.Z); expand it, or use gzip or zstd",
+	"]\x00\x00":                "compressed with lzma; expand it, or use xz",
+	"LZIP\x01":                 "compressed with lzip; expand it, or use xz",
+	"\x89LZO\x00":              "compressed with lzop; expand it, or use gzip or zstd",
+	"\xff\x06\x00\x00sNaPpY":   "compressed with snappy; expand it, or use gzip or zstd",
+	"Rar!\x1a\x07":             "a RAR archive; unpack it",
+	"Obj\x01":                  "an Avro container file; save its records as JSON lines",
 	"PK\x07\x08PK":             "a part of a split zip archive; unpack it",
 	"7z\xbc\xaf\x27\x1c":       "a 7z archive; unpack it",
 	"\xd0\xcf\x11\xe0\xa1\xb1": "an Office document; save it as CSV",

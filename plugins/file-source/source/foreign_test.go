@@ -98,6 +98,12 @@ func (h *host) haltsWith(words ...string) {
 func TestRefusedByName(t *testing.T) {
 	for words, bytes := range map[string]string{
 		"with lz4":              "\x04\x22\x4d\x18\n",
+		"with lzma":             "]\x00\x00\x80\x00\xff\xff\n",
+		"with lzip":             "LZIP\x01\x0c\n",
+		"with lzop":             "\x89LZO\x00\r\n\x1a\n",
+		"with snappy":           "\xff\x06\x00\x00sNaPpY\n",
+		"RAR archive":           "Rar!\x1a\x07\x01\x00\n",
+		"Avro container":        "Obj\x01\x04\x16avro.schema\n",
 		"several files":         zipWith(t, "one\n", "a", "b"),
 		"tar archive":           gz(t, "a"+strings.Repeat("\x00", 256)+"ustar\x0000\n"),
 		`encoding = "utf-16le"`: "o\x00n\x00e\x00\n\x00",
