@@ -32,7 +32,7 @@ admin { listen = "127.0.0.1:0" }
 func crashIsRestarted(t *testing.T, tree string) {
 	unit := read(t, tree, "twg.service")
 	u := newUser(t, settings(unit, "Environment")...)
-	cmd := u.command(t, "prlimit", "--core="+strings.Join(settings(unit, "LimitCORE"), ""), filepath.Join(tree, "bin/twg"), "run", "-")
+	cmd := u.command(t, "prlimit", "--core=0", filepath.Join(tree, "bin/twg"), "run", "-")
 	cmd.Stdin = strings.NewReader(idlePipeline)
 	h := rig.Start(t, cmd)
 	h.Eventually("its start", func() bool { return strings.Contains(h.Said(), "answering for health") })
