@@ -104,7 +104,7 @@ func (r *rule) hint() string {
 
 // explain is an error with its advice. The text of our own deadline would tell nobody what to do.
 func explain(err error) string {
-	if errors.Is(err, context.DeadlineExceeded) {
+	if errors.Is(err, context.DeadlineExceeded) && ruleFor(err) == outage {
 		return strings.ReplaceAll(err.Error(), context.DeadlineExceeded.Error(), "timed out") +
 			" (check that the brokers are neither frozen nor overloaded, and that no firewall drops their packets)"
 	}
