@@ -35,13 +35,11 @@ const memoryFresh = 900 * time.Millisecond
 // memoryReader returns what pipelines and the admin endpoint ask for the memory
 // of host and plugins. What cannot be read is said once, and counts as not known.
 // Any goroutine may call it.
-func memoryReader(l launcher, limit, usual int64, log *slog.Logger) func() (resident, limit int64) {
+func memoryReader(l launcher, limit int64, log *slog.Logger) func() (resident, limit int64) {
 	r := &hostmemory.Reader{PIDs: l.pids, Limit: limit}
 	if os.Getenv("GOMEMLIMIT") != "" {
 		r.GoLimit = debug.SetMemoryLimit(-1) // only reads it
 	}
-	u, _ := r.Read() // it has the limit in any case, and get reports the error
-	warnOfCgroup(log, u, usual)
 	return (&reading{read: r.Read, log: log}).get
 }
 

@@ -43,7 +43,7 @@ func TestStuckExitCode(t *testing.T) {
 // it.
 func TestMemoryReader(t *testing.T) {
 	const limit = 1 << 20 // below what any machine gives
-	resident, got := memoryReader(fakeLauncher{}, limit, 0, slog.New(slog.DiscardHandler))()
+	resident, got := memoryReader(fakeLauncher{}, limit, slog.New(slog.DiscardHandler))()
 	if got != limit || resident < limit {
 		t.Errorf("resident %d, limit %d", resident, got)
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/twg-io/twg/host/config"
+	hostmemory "github.com/twg-io/twg/host/memory"
 	"github.com/twg-io/twg/host/pipeline"
 )
 
@@ -99,7 +100,9 @@ func (r *run) all(ctx context.Context, f *checkedFile) error {
 	}
 	onKill(l.kill)
 	defer l.close()
-	r.memory = memoryReader(l, f.config.MemoryLimit, memoryCeilings(f).Usual, r.log)
+	r.memory = memoryReader(l, f.config.MemoryLimit, r.log)
+	limit, _ := (&hostmemory.Reader{Limit: f.config.MemoryLimit}).Read() // it has the limit in any case
+	warnOfCgroup(r.log, limit, memoryCeilings(f).Usual)
 	closeAdmin, err := r.serveAdmin(ctx, f.config.Admin)
 	if err != nil {
 		return err

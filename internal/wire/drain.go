@@ -47,7 +47,7 @@ func (s *Server) AwaitDrain(d time.Duration) bool {
 		return false
 	}
 	select {
-	case <-s.drained:
+	case <-s.draining:
 		return true
 	case <-time.After(d):
 		return false
@@ -56,7 +56,7 @@ func (s *Server) AwaitDrain(d time.Duration) bool {
 
 func (r *sourceRun) drain(m *twgpb.Drain) error {
 	s := r.server.s
-	s.drainedOnce.Do(func() { close(s.drained) })
+	s.drainingOnce.Do(func() { close(s.draining) })
 	return r.drains.do(func() {
 		err := errors.New("the source declares Drains, but its Reader is no sdk.Drainer")
 		if d, ok := r.reader.(sdk.Drainer); ok {

@@ -35,10 +35,10 @@ type Server struct {
 	written atomic.Bool
 	// typed: the plugin is a typed sink, and the host knows the feature for that.
 	typed atomic.Bool
-	// drains: the plugin is a source with that capability. drained is closed once the host has used it.
-	drains      atomic.Bool
-	drained     chan struct{}
-	drainedOnce sync.Once
+	// drains: the plugin is a source with that capability. draining is closed once the host has used it.
+	drains       atomic.Bool
+	draining     chan struct{}
+	drainingOnce sync.Once
 
 	offersBypass bool
 	bypasses     bypasses
@@ -48,7 +48,7 @@ type Server struct {
 
 // NewServer serves p, which is an sdk.Source or an sdk.Sink.
 func NewServer(p sdk.Plugin, opt Options) *Server {
-	return &Server{plugin: p, opt: opt, turn: make(chan struct{}, 1), stop: make(chan struct{}), drained: make(chan struct{}),
+	return &Server{plugin: p, opt: opt, turn: make(chan struct{}, 1), stop: make(chan struct{}), draining: make(chan struct{}),
 		bypasses: bypasses{waiting: map[uint64]net.Conn{}}}
 }
 
