@@ -1,6 +1,7 @@
 package source
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -16,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/twg-io/twg/plugins/kafka-source/login"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -75,6 +77,13 @@ func TestAFrozenBrokerIsToldWithAdvice(t *testing.T) {
 		return nil, nil, false
 	})
 	h.untilWaitsFor("reach brokers", "timed out (check that the brokers are neither frozen")
+}
+
+func TestAnIssuerThatTimesOutKeepsItsAdvice(t *testing.T) {
+	got := explain(fmt.Errorf("%w: %w", login.ErrIssuerDown, context.DeadlineExceeded))
+	if !strings.Contains(got, "sasl.token_url") || strings.Contains(got, "brokers") {
+		t.Error(got)
+	}
 }
 
 func (h *host) untilWaitsFor(what, cause string) {
