@@ -17,8 +17,13 @@ func (s *scanner) dropIfStale(p *place) {
 	}
 }
 
+type statReader interface {
+	io.ReaderAt
+	Stat() (os.FileInfo, error)
+}
+
 // isStale asks twice, since either answer may come from the mount's cache.
-func isStale(pin *os.File) bool {
+func isStale(pin statReader) bool {
 	_, statErr := pin.Stat()
 	_, err := pin.ReadAt(make([]byte, 1), 0)
 	return statErr != nil || err != nil && err != io.EOF

@@ -3,6 +3,7 @@ package source
 import (
 	"os"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -70,3 +71,17 @@ func TestAFileThatIsShorterThanItsSizeIsNoFailure(t *testing.T) {
 	p := pass{reader: &reader{set: &Settings{Follow: true}}}
 	must(t, p.tellEnd(in, &turn{}, 100))
 }
+
+func TestAFileIsStaleAlthoughItsFirstPageIsCached(t *testing.T) {
+	pin, err := os.Open(put(t, t.TempDir(), "a.log", "one\n"))
+	must(t, err)
+	defer pin.Close()
+	if isStale(pin) || !isStale(cachedPages{pin}) {
+		t.Errorf("stale: a sound file %t, one that the server has lost %t", isStale(pin), isStale(cachedPages{pin}))
+	}
+}
+
+// cachedPages is a file that the server has lost, and the mount still reads from memory.
+type cachedPages struct{ *os.File }
+
+func (cachedPages) Stat() (os.FileInfo, error) { return nil, syscall.ESTALE }
