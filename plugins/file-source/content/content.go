@@ -26,7 +26,8 @@ var (
 // Reader is an open file. Positions are offsets in the content: of a
 // compressed file, in what it expands to. Not safe for concurrent use.
 type Reader struct {
-	file   *os.File
+	file   *os.File // nil in a Text
+	data   io.ReaderAt
 	in     io.Reader
 	expand expander // nil: the file is not compressed
 	suffix string   // the usual one of its compression
@@ -67,8 +68,20 @@ func Own(f *os.File, name string) (*Reader, error) {
 
 // Borrow reads a file that the caller keeps open. Several readers may share it.
 func Borrow(f *os.File, name string) (*Reader, error) {
-	r := &Reader{file: f, in: from(f, 0)}
-	err := r.remember()
+	info, err := f.Stat()
+	if err != nil {
+		return nil, err
+	}
+	r := &Reader{file: f, data: f}
+	if err := r.start(name, info.Size()); err != nil {
+		return nil, err
+	}
+	return r, nil
+}
+
+func (r *Reader) start(name string, size int64) error {
+	r.in = from(r.data, 0)
+	err := r.remember(size)
 	if err == nil {
 		r.suffix = suffixOf(name, r.begin)
 		r.expand, err = r.expander()
@@ -77,13 +90,12 @@ func Borrow(f *os.File, name string) (*Reader, error) {
 		r.in = r.expand
 		err = r.rewind()
 	}
-	if err != nil {
-		return nil, err
-	}
-	return r, nil
+	return err
 }
 
-func from(f *os.File, offset int64) *io.SectionReader { return io.NewSectionReader(f, offset, 1<<62) }
+func from(data io.ReaderAt, offset int64) *io.SectionReader {
+	return io.NewSectionReader(data, offset, 1<<62)
+}
 
 // File is the open file itself, for Stat.
 func (r *Reader) File() *os.File { return r.file }
@@ -154,14 +166,14 @@ func (r *Reader) seekPlain(position int64) error {
 	if position > info.Size() {
 		return fmt.Errorf("%w: it has %d bytes", ErrShort, info.Size())
 	}
-	r.in, r.at = from(r.file, position), position
+	r.in, r.at = from(r.data, position), position
 	return nil
 }
 
 // rewind begins a compressed content again.
 func (r *Reader) rewind() error {
 	r.at, r.failed = 0, nil
-	return r.expand.reset(from(r.file, 0))
+	return r.expand.reset(from(r.data, 0))
 }
 
 func (r *Reader) discard(ctx context.Context, position int64) error {

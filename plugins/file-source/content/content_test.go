@@ -31,7 +31,7 @@ func open(t testing.TB, path string) *Reader {
 
 func TestSeek(t *testing.T) {
 	content := bytes.Repeat([]byte("0123456789"), 30000)
-	for _, suffix := range []string{"", ".gz", ".zst", ".xz", ".zip"} {
+	for _, suffix := range []string{"", ".gz", ".zst", ".xz", ".zip", ".lz4"} {
 		r := open(t, put(t, "a"+suffix, pack(t, suffix, content)))
 		for _, at := range []int64{0, 299990, 5, 5, 123456, 300000} {
 			if err := r.SeekTo(t.Context(), at); err != nil || r.Position() != at {
@@ -60,7 +60,7 @@ func TestSeekIsCancelled(t *testing.T) {
 // TestCut: at every length a content that breaks off is told from one that is
 // whole, and from damage.
 func TestCut(t *testing.T) {
-	for _, suffix := range []string{".gz", ".zst", ".xz", ".zip"} {
+	for _, suffix := range []string{".gz", ".zst", ".xz", ".zip", ".lz4"} {
 		packed := pack(t, suffix, []byte("one\ntwo\nthree\n"))
 		for n := range len(packed) + 1 {
 			got, err := io.ReadAll(open(t, put(t, "a"+suffix, packed[:n])))
@@ -117,6 +117,7 @@ func fuzz(f *testing.F, suffix string, seeds ...[]byte) {
 }
 
 func FuzzGzip(f *testing.F)  { fuzz(f, ".gz") }
+func FuzzLZ4(f *testing.F)   { fuzz(f, ".lz4", sample(f, "legacy.lz4"), sample(f, "linked.lz4")) }
 func FuzzZstd(f *testing.F)  { fuzz(f, ".zst") }
 func FuzzBzip2(f *testing.F) { fuzz(f, ".bz2", bzipped(f, numbered(200))) }
 func FuzzXZ(f *testing.F)    { fuzz(f, ".xz", demanding(f, 40), append(demanding(f, 28), 0, 0, 0, 0)) }

@@ -5,12 +5,19 @@ import (
 	"fmt"
 	"path"
 	"strings"
+
+	"github.com/pierrec/lz4/v4"
 )
 
 const (
 	gzipMagic = "\x1f\x8b"
 	xzMagic   = "\xfd7zXZ\x00"
 	zipMagic  = "PK\x03\x04"
+	lz4Magic  = "\x04\x22\x4d\x18"
+	// legacyLZ4Magic is that of lz4 -l.
+	legacyLZ4Magic = "\x02\x21\x4c\x18"
+	// pzstdMagic begins the skippable frame that pzstd puts before each other one.
+	pzstdMagic = "\x50\x2a\x4d\x18\x04\x00\x00\x00"
 	// emptyZipMagic is that of the central directory's end.
 	emptyZipMagic = "PK\x05\x06"
 )
@@ -21,12 +28,12 @@ var expanders = map[string]func(*Reader) expander{
 	".zst": func(*Reader) expander { return &zstdExpander{} },
 	".bz2": func(*Reader) expander { return &bzip2Expander{} },
 	".xz":  func(*Reader) expander { return &xzExpander{} },
+	".lz4": func(*Reader) expander { return lz4Expander{lz4.NewReader(nil)} },
 	".zip": func(r *Reader) expander { return &zipExpander{size: r.end.End, begin: r.begin} },
 }
 
 // foreign are formats that would come out as garbage, by their first bytes.
 var foreign = map[string]string{
-	"\x04\x22\x4d\x18":         "compressed with lz4; expand it, or use gzip or zstd",
 	"\x1f\x9d\x90":             "compressed with compress (.Z); expand it, or use gzip or zstd",
 	"]\x00\x00":                "compressed with lzma; expand it, or use xz",
 	"LZIP\x01":                 "compressed with lzip; expand it, or use xz",
@@ -43,17 +50,20 @@ var foreign = map[string]string{
 // Compressed reports whether a name is that of a compressed file.
 func Compressed(name string) bool { return expanders[strings.ToLower(path.Ext(name))] != nil }
 
-// XZOrZip reports whether the file is in one of those formats, whatever its name.
-func (r *Reader) XZOrZip() bool { return r.suffix == ".xz" || r.suffix == ".zip" }
+// latecomers are the compressions that earlier versions did not expand, with their first bytes.
+var latecomers = map[string]string{".xz": xzMagic, ".zip": zipMagic, ".lz4": lz4Magic}
+
+// Latecomer reports whether the file is in xz, zip or lz4, whatever its name.
+func (r *Reader) Latecomer() bool { return latecomers[r.suffix] != "" }
 
 // suffixOf is the suffix that fits a file's first bytes, or else the one it has. Text that is
-// merely named .xz or .zip stays text, since sinks may have streams of it.
+// merely named like a latecomer stays text, since sinks may have streams of it.
 func suffixOf(name string, begin []byte) string {
 	if suffix := suffixByMagic(string(begin[:min(len(begin), 10)])); suffix != "" {
 		return suffix
 	}
 	suffix := strings.ToLower(path.Ext(name))
-	if magic, ok := map[string]string{".xz": xzMagic, ".zip": zipMagic}[suffix]; ok && !bytes.HasPrefix([]byte(magic), begin) {
+	if magic, ok := latecomers[suffix]; ok && !bytes.HasPrefix([]byte(magic), begin) {
 		return ""
 	}
 	return suffix
@@ -63,8 +73,10 @@ func suffixByMagic(begin string) string {
 	switch {
 	case strings.HasPrefix(begin, gzipMagic+"\x08"):
 		return ".gz"
-	case strings.HasPrefix(begin, "\x28\xb5\x2f\xfd"):
+	case strings.HasPrefix(begin, "\x28\xb5\x2f\xfd"), strings.HasPrefix(begin, pzstdMagic):
 		return ".zst"
+	case strings.HasPrefix(begin, lz4Magic), strings.HasPrefix(begin, legacyLZ4Magic):
+		return ".lz4"
 	case len(begin) >= 10 && begin[:3] == "BZh" && begin[4:10] == "1AY&SY":
 		return ".bz2"
 	case strings.HasPrefix(begin, xzMagic):

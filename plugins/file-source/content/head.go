@@ -22,7 +22,7 @@ func (r *Reader) Head() ([]byte, error) {
 	if isTar(head) {
 		return nil, notText("a tar archive; unpack it")
 	}
-	if r.XZOrZip() {
+	if r.Latecomer() {
 		return head, refuseNested(head)
 	}
 	return head, nil

@@ -11,6 +11,7 @@ import (
 	"github.com/dsnet/compress/bzip2"
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
+	"github.com/pierrec/lz4/v4"
 	"github.com/ulikunitz/xz"
 )
 
@@ -33,6 +34,8 @@ func pack(t testing.TB, suffix string, content []byte) []byte {
 		w, err = zstd.NewWriter(&b)
 	case ".xz":
 		w, err = xz.WriterConfig{DictCap: 1 << 16, BlockSize: 1 << 16}.NewWriter(&b)
+	case ".lz4":
+		w = lz4.NewWriter(&b)
 	case ".bz2":
 		return bzipped(t, content)
 	case ".zip":

@@ -6,7 +6,7 @@ import (
 	"github.com/zeebo/xxh3"
 )
 
-// Seal records how long a compressed file's content was found to be, which bzip2 and zstd do not state.
+// Seal records how long a compressed file's content was found to be, which bzip2, lz4 and zstd do not state.
 // It goes by the file's own size and last bytes: those of the content can recur, as a stack trace does.
 type Seal uint64
 

@@ -14,7 +14,7 @@ type Size struct {
 // Is reports whether the content is said to have n bytes.
 func (s Size) Is(n int64) bool { return s.mask != 0 && n > 0 && s.n == uint64(n)&s.mask }
 
-// StatedSize expands nothing. zstd and bzip2 state none.
+// StatedSize expands nothing. zstd, bzip2 and lz4 state none.
 func (r *Reader) StatedSize() Size {
 	switch z := r.expand.(type) {
 	case *gzipExpander:

@@ -95,15 +95,11 @@ func (r *Reader) IsCopy(ctx context.Context, w Witness) bool {
 }
 
 // remember notes how the file begins and ends.
-func (r *Reader) remember() error {
-	info, err := r.file.Stat()
-	if err != nil {
-		return err
-	}
+func (r *Reader) remember(size int64) (err error) {
 	if r.begin, err = r.readAt(0, beginning); err != nil {
 		return err
 	}
-	r.end, err = r.witnessAt(info.Size())
+	r.end, err = r.witnessAt(size)
 	return err
 }
 
@@ -120,7 +116,7 @@ func (r *Reader) Rewritten() bool {
 // readAt returns fewer bytes where the file ends.
 func (r *Reader) readAt(offset, size int64) ([]byte, error) {
 	b := make([]byte, size)
-	n, err := r.file.ReadAt(b, offset)
+	n, err := r.data.ReadAt(b, offset)
 	if err == io.EOF {
 		err = nil
 	}

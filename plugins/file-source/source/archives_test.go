@@ -228,7 +228,7 @@ func TestFilesAreFollowedWhileTheSinkIsAsked(t *testing.T) {
 }
 
 func TestAnArchiveWithAWrongChecksumGivesNoLines(t *testing.T) {
-	for suffix, fromEnd := range map[string]int{".gz": 5, ".bz2": 2, ".xz": 25, ".zip": 53} {
+	for suffix, fromEnd := range map[string]int{".gz": 5, ".bz2": 2, ".xz": 25, ".zip": 53, ".lz4": 2} {
 		scene(t, suffix, func(t *testing.T, h *host, dir string) {
 			leftWith(t, h, dir)
 			damaged := []byte(packers[suffix](t, "top\none\n"+strings.Repeat("garbled\n", 1<<14)))

@@ -61,6 +61,8 @@ func TestOddFilesAreRead(t *testing.T) {
 		"a.xz":       {xzOf(t, text), ""},
 		"xz.gz":      {xzOf(t, text), ""},
 		"A.ZIP":      {zipOf(t, text), ""},
+		"a.lz4":      {lz4Of(t, "one\n") + lz4Of(t, "two\n"), ""},
+		"text.lz4":   {text, ""},
 		"text.xz":    {text, ""},
 		"text.zip":   {text, ""},
 		"stray.xz":   {xzOf(t, text) + "garbage", "stray bytes"},
@@ -97,7 +99,6 @@ func (h *host) haltsWith(words ...string) {
 
 func TestRefusedByName(t *testing.T) {
 	for words, bytes := range map[string]string{
-		"with lz4":              "\x04\x22\x4d\x18\n",
 		"with lzma":             "]\x00\x00\x80\x00\xff\xff\n",
 		"with lzip":             "LZIP\x01\x0c\n",
 		"with lzop":             "\x89LZO\x00\r\n\x1a\n",

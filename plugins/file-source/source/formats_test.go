@@ -11,12 +11,13 @@ import (
 	"time"
 
 	"github.com/dsnet/compress/bzip2"
+	"github.com/pierrec/lz4/v4"
 	"github.com/ulikunitz/xz"
 
 	"github.com/twg-io/twg/plugins/file-source/content"
 )
 
-var packers = map[string]func(testing.TB, string) string{".gz": gz, ".zst": zst, ".bz2": bz2, ".xz": xzOf, ".zip": zipOf}
+var packers = map[string]func(testing.TB, string) string{".gz": gz, ".zst": zst, ".bz2": bz2, ".xz": xzOf, ".zip": zipOf, ".lz4": lz4Of}
 
 // bz2 has blocks of 100 kB.
 func bz2(t testing.TB, text string) string {
@@ -32,6 +33,16 @@ func xzOf(t testing.TB, text string) string {
 	var b bytes.Buffer
 	w, err := xz.WriterConfig{DictCap: 1 << 16}.NewWriter(&b)
 	must(t, err)
+	io.WriteString(w, text)
+	must(t, w.Close())
+	return b.String()
+}
+
+// lz4Of has blocks of 64 KiB.
+func lz4Of(t testing.TB, text string) string {
+	var b bytes.Buffer
+	w := lz4.NewWriter(&b)
+	must(t, w.Apply(lz4.BlockSizeOption(lz4.Block64Kb)))
 	io.WriteString(w, text)
 	must(t, w.Close())
 	return b.String()
@@ -76,7 +87,7 @@ func TestAZipIsReadOnceItHasItsDirectory(t *testing.T) {
 
 func TestARotationIsWaitedForWhileItIsMade(t *testing.T) {
 	lines, text := upload(50)
-	for _, suffix := range []string{".gz", ".bz2", ".xz", ".zip"} {
+	for _, suffix := range []string{".gz", ".bz2", ".xz", ".zip", ".lz4"} {
 		scene(t, suffix, func(t *testing.T, h *host, dir string) {
 			leftWith(t, h, dir)
 			packed := packers[suffix](t, "top\none\n"+text+"last")
@@ -93,7 +104,7 @@ func TestARotationIsWaitedForWhileItIsMade(t *testing.T) {
 func TestMatchingRotationsThatWereSkippedStaySo(t *testing.T) {
 	const skip = `,"on_bad_file":"skip"`
 	for name, c := range map[string]struct{ files, settings, want string }{
-		"beside their log":       {"messages messages-20260131.xz messages.1.zip", skip, "messages"},
+		"beside their log":       {"messages messages-20260131.xz messages.1.zip messages.2.lz4", skip, "messages"},
 		"the log is missing":     {"a.log.1.xz a-2026-01-31.log.zip", skip, ""},
 		"gzip never was skipped": {"a.log.1.gz", skip, "a.log.1.gz"},
 		"exports":                {"a.csv.zip b-20260131.ndjson.xz", skip, "a.csv.zip b-20260131.ndjson.xz"},
@@ -125,7 +136,7 @@ func garbleMiddle(t *testing.T, path string) {
 
 func TestOldRotationsAreNotExpandedAtAStart(t *testing.T) {
 	lines, text := upload(30000)
-	for _, suffix := range []string{".bz2", ".zst", ".xz", ".zip"} {
+	for _, suffix := range []string{".bz2", ".zst", ".xz", ".zip", ".lz4"} {
 		for _, readFromIt := range []bool{false, true} {
 			scene(t, fmt.Sprint(suffix, readFromIt), func(t *testing.T, h *host, dir string) {
 				put(t, dir, "a.log", map[bool]string{false: text, true: text[:100]}[readFromIt])

@@ -22,9 +22,13 @@ var (
 func (s *scanner) warnOfLookalikes() {
 	dirs := map[string]bool{}
 	for _, p := range s.places {
-		if !p.surveyed && !s.set.comparesAll() {
+		if !p.surveyed {
 			p.surveyed, dirs[path.Dir(p.name)] = true, true
+			s.warnOfUnexpanded(p.name)
 		}
+	}
+	if s.set.comparesAll() {
+		return
 	}
 	for dir := range dirs {
 		for setting, old := range s.likelyDirs(dir) {
@@ -57,11 +61,17 @@ func (s *scanner) warnOfLookalikesIn(old, dir, setting string) {
 	}
 }
 
-// warnOfLookalike gives each advice once.
 func (s *scanner) warnOfLookalike(name, dir, rotatedDir string) {
 	log, rotatedName := s.likelyLog(path.Join(dir, unexpanded.ReplaceAllString(path.Base(name), "")))
 	advice := s.adviceOn(name, rotatedName, rotatedDir)
-	if log == "" || advice == "" || slices.Contains(s.advised, advice) || !s.isRetired(name, log) {
+	if log != "" && advice != "" && !slices.Contains(s.advised, advice) && s.isRetired(name, log) {
+		s.advise(advice, log, name)
+	}
+}
+
+// advise gives each advice once.
+func (s *scanner) advise(advice, log, name string) {
+	if slices.Contains(s.advised, advice) {
 		return
 	}
 	s.advised = append(s.advised, advice)
@@ -71,8 +81,8 @@ func (s *scanner) warnOfLookalike(name, dir, rotatedDir string) {
 
 func (s *scanner) adviceOn(name, rotatedName, rotatedDir string) string {
 	var steps []string
-	if unexpanded.MatchString(name) {
-		steps = append(steps, "have rotations compressed with gzip")
+	if unexpanded.MatchString(name) && rotatedName+rotatedDir != "" { // or else it is warnOfUnexpanded's
+		steps = append(steps, compressOtherwise)
 	}
 	if rotatedDir != "" && s.set.RotatedDir == "" {
 		steps = append(steps, "set rotated_dir to "+rotatedDir)

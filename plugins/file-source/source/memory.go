@@ -6,7 +6,7 @@ const (
 	// usualWindow is what a file that zstd has compressed at its default level
 	// takes while it is expanded: a window of 2 MiB, and blocks.
 	usualWindow = 3 << 20
-	// largestWindow is that of zstd --long (content's maxWindow), and a block. xz takes less.
+	// largestWindow is that of zstd --long (content's maxWindow), and a block. xz and lz4 take less.
 	largestWindow = 129 << 20
 	// streamBytes are what is known of a stream that the host carries, fileBytes
 	// of any file that matches.

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	compression = `(?:\.(?:gz|zst|bz2|xz|zip))?`
+	compression = `(?:\.(?:gz|zst|bz2|xz|lz4|zip))?`
 	month       = `(?:0\d|1[0-2])`
 	yearFirst   = `20\d\d(?:[._-]` + month + `|` + month + `[0-3]\d)`
 )
@@ -81,10 +81,10 @@ func (s *scanner) warnOfRepeats() {
 	s.added = nil
 }
 
-// refuseRepeat keeps a log's xz and zip rotations bad files where those are skipped. A pipeline may rely on that to
+// refuseRepeat keeps a log's xz, zip and lz4 rotations bad files where those are skipped. A pipeline may rely on that to
 // read each line once, although its pattern matches them. A log may be missing just now, or never return if it is dated.
 func (s *scanner) refuseRepeat(name string, in *content.Reader) error {
-	if s.set.OnBadFile != "skip" || !in.XZOrZip() {
+	if s.set.OnBadFile != "skip" || !in.Latecomer() {
 		return nil
 	}
 	for _, log := range s.logsOf(name) {

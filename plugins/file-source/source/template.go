@@ -16,8 +16,6 @@ const numberOrDate = `(?:\d[\d._:T-]*|[\da-f]{24})`
 var (
 	isNumberOrDate = regexp.MustCompile(`^` + numberOrDate + `$`).MatchString
 	placeholder    = regexp.MustCompile(`\*|\{stem\}|\{name\}`)
-	// unexpanded matches the names of archives that twg cannot read.
-	unexpanded = regexp.MustCompile(`(?i)\.lz4$`)
 )
 
 // template is rotated_name. A nil one fits no name.
