@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -12,7 +11,6 @@ import (
 	"github.com/twg-io/twg/host/config"
 	"github.com/twg-io/twg/host/contract/preview"
 	"github.com/twg-io/twg/host/contract/sample"
-	"github.com/twg-io/twg/host/contract/spec"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -63,20 +61,6 @@ func (c *sampleFlags) pipeline(f *checkedFile) (*checkedPipeline, error) {
 		}
 	}
 	return nil, usageError("name one of the pipelines of %s with --pipeline: %s", f.config.Filename, strings.Join(names, ", "))
-}
-
-func (c *sampleFlags) fromFile(a *app, name, topic string) (*sample.Sample, error) {
-	r := a.stdin
-	if name != "-" {
-		file, err := os.Open(name)
-		if err != nil {
-			return nil, usageError("read records: %w", err)
-		}
-		defer file.Close()
-		r = file
-	}
-	s, err := sample.FromFile(r, sample.FileOptions{Records: c.Records, Topic: topic, Time: time.Now(), Format: spec.Format(c.Format), At: c.At})
-	return s, shown(exitUsage, nil, "read "+name, err)
 }
 
 func (c *sampleFlags) fromPipeline(ctx context.Context, a *app, f *checkedFile, p *checkedPipeline) (*sample.Sample, error) {

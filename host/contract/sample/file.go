@@ -36,7 +36,7 @@ type file struct {
 	lines, counted int
 }
 
-// FromFile reads JSON lines, JSON documents or CSV, compressed or not.
+// FromFile reads JSON lines, JSON documents or CSV.
 func FromFile(r io.Reader, o FileOptions) (*Sample, error) {
 	f := &file{options: o}
 	if err := f.load(r); err != nil {

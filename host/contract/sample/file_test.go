@@ -1,22 +1,12 @@
 package sample
 
 import (
-	"bytes"
-	"compress/gzip"
 	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/twg-io/twg/host/contract/spec"
 )
-
-func gzipped(text string) string {
-	var b bytes.Buffer
-	w := gzip.NewWriter(&b)
-	w.Write([]byte(text))
-	w.Close()
-	return b.String()
-}
 
 // describe spells out records, and after them the notes; or the error.
 func describe(s *Sample, err error) (text string) {
@@ -34,8 +24,8 @@ func TestFiles(t *testing.T) {
 		"lines":                     {text: "\ufeff{\"a\":1}\r\n\r\n{\"a\":2}", want: `line 1 ={"a":1}|line 3 ={"a":2}||`},
 		"broken first line":         {text: "1}\n{}\n{}\n", want: `line 1 =1}|line 2 ={}|line 3 ={}||`},
 		"more than wanted":          {text: "{}\n{}\n{}\n{}\n", want: `line 1 ={}|line 2 ={}|line 3 ={}||`},
-		"compressed":                {text: gzipped("{}\n"), want: `line 1 ={}||`},
 		"UTF-16":                    {text: "\xff\xfe{\x00}\x00", want: `line 1 ={}||`},
+		"UTF-32":                    {text: "\xff\xfe\x00\x00{\x00\x00\x00}\x00\x00\x00", want: `line 1 ={}||`},
 		"array":                     {text: "[\n {\"a\":1},\n {}\n]", want: `line 2 ={"a":1}|line 3 ={}||Each element`},
 		"array, last alone":         {text: "[{},\n{}\n]", want: `line 1 ={}|line 2 ={}||Each element`},
 		"indented objects":          {text: "{\n}\n{\n}", want: "line 1 ={\n}|line 3 ={\n}||"},
@@ -60,9 +50,6 @@ func TestFiles(t *testing.T) {
 		"no header":                 {text: "1,x\n2,y\n", want: "line 2 1,x=2,y||Line 1 was taken for the header, but it has numbers"},
 		"Windows-1252":              {text: "a,b\n1,\xe9\n", want: "line 2 a,b=1,é||The file is not UTF-8"},
 		"carriage returns":          {text: "a,b\r1,2\r", want: "line 2 a,b=1,2||Lines end"},
-		"workbook":                  {text: "\xd0\xcf\x11\xe0", want: "error: this is a workbook; save"},
-		"zip":                       {text: "PK\x03\x04", want: "error: this is a workbook or a zip archive; save a workbook as CSV, and unpack"},
-		"xz":                        {text: "\xfd7zXZ\x00\x00\x04", want: "error: this is compressed with xz; expand it"},
 		"fenced":                    {text: "```json\n{}\n```", want: "error: the text is wrapped"},
 		"prose":                     {text: "one\ntwo\n", want: "error: this looks like neither"},
 		"empty":                     {text: "\n", want: "error: there are no records"},

@@ -102,7 +102,7 @@ func (in *inbox) enough() bool {
 	for _, r := range in.runs {
 		records, size = records+len(r.records), size+r.bytes
 	}
-	return records >= in.options.Records || size >= maxBytes
+	return records >= in.options.Records || size >= MaxBytes
 }
 
 func (in *inbox) expectsStreams() bool {
@@ -126,7 +126,7 @@ func (in *inbox) begin(resolved []sdk.Resolved) (starts []sdk.Start) {
 	defer in.mu.Unlock()
 	for _, r := range resolved {
 		label := fmt.Sprintf("%s/%d", in.options.Hide(r.Stream.Topic), r.Stream.Partition)
-		in.runs = append(in.runs, &run{label: label, topic: r.Stream.Topic, next: r.Position, end: unknownEnd, wanted: in.options.Records, room: maxBytes / len(resolved)})
+		in.runs = append(in.runs, &run{label: label, topic: r.Stream.Topic, next: r.Position, end: unknownEnd, wanted: in.options.Records, room: MaxBytes / len(resolved)})
 		starts = append(starts, sdk.Start{Stream: r.Stream, Run: uint64(len(in.runs)), Position: r.Position})
 	}
 	return starts

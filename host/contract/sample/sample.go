@@ -10,8 +10,8 @@ import (
 	"github.com/twg-io/twg/sdk/frame"
 )
 
-// maxBytes bounds what is read of a file, or of the streams that are read together.
-const maxBytes = 64 << 20
+// MaxBytes bounds what is read of a file, or of the streams that are read together.
+const MaxBytes = 64 << 20
 
 // Sample is some records, grouped by stream.
 type Sample struct {

@@ -1,33 +1,28 @@
 package sample
 
 import (
-	"bufio"
 	"bytes"
-	"compress/bzip2"
-	"compress/gzip"
 	"errors"
-	"fmt"
 	"io"
 	"unicode/utf8"
 
-	"github.com/klauspost/compress/zstd"
 	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/encoding/unicode/utf32"
 	"golang.org/x/text/transform"
 )
 
 // load reads the file's beginning as UTF-8.
 func (f *file) load(r io.Reader) error {
-	plain, err := expand(bufio.NewReader(r))
+	raw, err := io.ReadAll(io.LimitReader(r, MaxBytes))
 	if err != nil {
 		return err
 	}
-	defer plain.Close()
-	if f.text, err = io.ReadAll(io.LimitReader(transform.NewReader(plain, unicode.BOMOverride(transform.Nop)), maxBytes)); err != nil {
-		return err
+	if f.cut = len(raw) == MaxBytes; f.cut {
+		f.note("Only the first %d MiB were read.", MaxBytes>>20)
 	}
-	if f.cut = len(f.text) == maxBytes; f.cut {
-		f.note("Only the first %d MiB were read.", maxBytes>>20)
+	if f.text, err = decodeByMark(raw); err != nil {
+		return err
 	}
 	if err := checkText(f.text); err != nil {
 		return err
@@ -35,37 +30,16 @@ func (f *file) load(r io.Reader) error {
 	return f.modernize()
 }
 
-func expand(r *bufio.Reader) (io.ReadCloser, error) {
-	switch head, _ := r.Peek(4); {
-	case bytes.HasPrefix(head, []byte("\x1f\x8b")):
-		return gzip.NewReader(r)
-	case bytes.HasPrefix(head, []byte("BZh")):
-		return io.NopCloser(bzip2.NewReader(r)), nil
-	case string(head) == "\x28\xb5\x2f\xfd":
-		d, err := zstd.NewReader(r, zstd.WithDecoderMaxWindow(2*maxBytes))
-		if err != nil {
-			return nil, err
-		}
-		return d.IOReadCloser(), nil
+func decodeByMark(raw []byte) (text []byte, err error) {
+	switch string(raw[:min(len(raw), 4)]) {
+	case "\xff\xfe\x00\x00", "\x00\x00\xfe\xff":
+		return utf32.UTF32(utf32.BigEndian, utf32.UseBOM).NewDecoder().Bytes(raw)
 	}
-	return io.NopCloser(r), nil
-}
-
-const saveAsText = "; save its records as CSV or JSON"
-
-// binaryFormats say what a file is, by its first bytes, and what to do about it.
-var binaryFormats = map[string]string{
-	"PK\x03\x04":       "a workbook or a zip archive; save a workbook as CSV, and unpack an archive for the sample, as with unzip -p",
-	"\xfd7zX":          "compressed with xz; expand it for the sample, as with xz -dk",
-	"\xd0\xcf\x11\xe0": "a workbook" + saveAsText,
-	"PAR1":             "a Parquet file" + saveAsText,
-	"Obj\x01":          "an Avro container" + saveAsText,
+	text, _, err = transform.Bytes(unicode.BOMOverride(transform.Nop), raw)
+	return text, err
 }
 
 func checkText(text []byte) error {
-	if what, ok := binaryFormats[string(text[:min(len(text), 4)])]; ok {
-		return fmt.Errorf("this is %s", what)
-	}
 	if bytes.HasPrefix(text, []byte("```")) {
 		return errors.New("the text is wrapped in a Markdown fence; delete the lines with ```")
 	}
