@@ -42,7 +42,7 @@ func (c *auditCmd) write(a *app, reports []*auditReport) (err error) {
 	case len(reports) == 0:
 		return usageError(`%s has no sink with role = "audit"; twg refused list shows what is refused now`, c.File)
 	case c.JSON:
-		return writePrintableJSON(a, map[string]any{"pipelines": reports})
+		return writeJSON(a, map[string]any{"pipelines": reports})
 	}
 	for i := 0; err == nil && i < len(reports); i++ {
 		_, err = io.WriteString(a.stdout, reports[i].text())

@@ -26,7 +26,7 @@ func (r *auditReport) writeCauses(b *strings.Builder) {
 	b.WriteByte('\n')
 	t := table(b, "contract", "version", "reason", "rule", "refused", "resolved", "open", "latest")
 	for _, c := range r.Causes {
-		t.printable(orDash(c.Contract), orDash(c.Version), c.Reason, orDash(c.Rule), grouped(c.Refused), grouped(c.Resolved), grouped(c.Open), c.Latest.Format(time.RFC3339))
+		t.row(orDash(c.Contract), orDash(c.Version), c.Reason, orDash(c.Rule), grouped(c.Refused), grouped(c.Resolved), grouped(c.Open), c.Latest.Format(time.RFC3339))
 	}
 	t.w.Flush()
 }
@@ -38,7 +38,7 @@ func (r *auditReport) writeOutcomes(b *strings.Builder) {
 	b.WriteString("\nThe records of raw, as the contracts judged them for the trail:\n\n")
 	t := table(b, "contract", "version", "records", "clean", "refused", "filtered")
 	for _, o := range r.Outcomes {
-		t.printable(o.Contract, o.Version, grouped(o.Clean+o.Refused+o.Filtered), grouped(o.Clean), grouped(o.Refused), grouped(o.Filtered))
+		t.row(o.Contract, o.Version, grouped(o.Clean+o.Refused+o.Filtered), grouped(o.Clean), grouped(o.Refused), grouped(o.Filtered))
 	}
 	t.w.Flush()
 }

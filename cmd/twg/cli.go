@@ -138,7 +138,7 @@ func usageError(format string, args ...any) error {
 
 func (a *app) exitCode(err error) int {
 	if e, ok := errors.AsType[*exitError](err); err != nil && (!ok || e.err != nil) {
-		fmt.Fprintln(a.stderr, "twg:", a.hide(err.Error()))
+		fmt.Fprintln(a.stderr, "twg:", printableLines(a.hide(err.Error())))
 	}
 	return codeOf(err)
 }

@@ -38,7 +38,7 @@ func (c *dedupMeasureCmd) caveats(r dedup.Report) []string {
 
 func (c *dedupMeasureCmd) print(a *app, r dedupReport) error {
 	if c.JSON {
-		return writePrintableJSON(a, r)
+		return writeJSON(a, r)
 	}
 	compared := map[string]string{"key": "key and event time", "value": "value"}[c.By]
 	fmt.Fprintf(a.stdout, "Records with the same %s as one up to %s earlier:\n\n", compared, c.Window)

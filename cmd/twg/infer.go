@@ -40,7 +40,7 @@ func (c *inferCmd) Run(ctx context.Context, a *app) error {
 	}
 	text := c.registryBlock(result.Contract) + config.FormatContract(result.Contract, result.Remarks())
 	if c.JSON {
-		return writePrintableJSON(a, inferredOf(result, text))
+		return writeJSON(a, inferredOf(result, text))
 	}
 	_, err = fmt.Fprint(a.stdout, text)
 	return err

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/twg-io/twg/host/config"
+	"github.com/twg-io/twg/host/contract/preview"
 	"github.com/twg-io/twg/host/pipeline"
 )
 
@@ -73,7 +74,7 @@ func (in *intervention) launch(ctx context.Context) (err error) {
 var errNoSource = usageError(`a pipeline with role = "recovery" has no source; use the file of a host that ingests`)
 
 func (in *intervention) say(format string, args ...any) {
-	fmt.Fprintf(in.app.stdout, format+"\n", args...)
+	fmt.Fprintln(in.app.stdout, preview.Printable(in.app.hide(fmt.Sprintf(format, args...))))
 }
 
 // confirm asks whether to go on with what has been said.

@@ -123,7 +123,7 @@ func fetchSchemas(a *app, f *checkedFile, p *checkedPipeline) func(context.Conte
 
 func (c *previewCmd) print(a *app, report *preview.Report) error {
 	if c.JSON {
-		return writePrintableJSON(a, report)
+		return writeJSON(a, report)
 	}
 	width := 100
 	if s := newScreen(a.stdout); s.terminal {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/twg-io/twg/host/config"
+	"github.com/twg-io/twg/host/contract/preview"
 	"github.com/twg-io/twg/host/flow"
 	"github.com/twg-io/twg/host/pipeline"
 )
@@ -68,7 +69,7 @@ func (p *progress) show() {
 			line += "; " + grouped(n) + " refused"
 		}
 		line = withWaits(r.Name, line, r.waits(&s, p.secrets, now), now, p.screen.terminal)
-		lines[i] = p.secrets.Hide(line) // a topic's name may be one
+		lines[i] = preview.Printable(p.secrets.Hide(line)) // a topic's name may be one
 	}
 	switch {
 	case p.log != nil:

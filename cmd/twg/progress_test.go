@@ -77,6 +77,15 @@ func TestScreen(t *testing.T) {
 	}
 }
 
+func TestScreenCutsByColumns(t *testing.T) {
+	var out strings.Builder
+	s := &screen{w: &out, terminal: true, width: func() int { return 11 }}
+	s.show("p: 日本語のログ")
+	if want := eraseLine + "p: 日本語"; out.String() != want {
+		t.Errorf("got %q, want %q", out.String(), want)
+	}
+}
+
 func TestASummaryTellsWhatItDoesNotKnow(t *testing.T) {
 	for want, s := range map[string]pipeline.SecondaryStatus{
 		": backlog not known":        {},

@@ -91,7 +91,7 @@ func (c *refusedFlags) sinksOf(f *storeFile) (out []refusedStore, _ error) {
 	switch {
 	case len(out) > 0:
 		for _, err := range unreadable {
-			fmt.Fprintln(f.app.stderr, "left out:", err)
+			fmt.Fprintln(f.app.stderr, "left out:", printableLines(f.app.hide(err.Error())))
 		}
 		return out, nil
 	case errors.Is(errors.Join(unreadable...), errNoLake):

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/twg-io/twg/host/contract/preview"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -52,7 +51,7 @@ func (c *refusedListCmd) Run(ctx context.Context, a *app) error {
 	}
 	slices.SortStableFunc(l.Causes, func(a, b *causeCount) int { return cmp.Compare(b.Records, a.Records) })
 	if c.JSON {
-		return writePrintableJSON(a, l)
+		return writeJSON(a, l)
 	}
 	_, err = io.WriteString(a.stdout, l.text(c.refusedFilter != refusedFilter{}))
 	return err
@@ -91,7 +90,7 @@ func (l *refusedList) text(filtered bool) string {
 func (l *refusedList) writeRecords(b *strings.Builder) {
 	t := table(b, "record", "sink", "reason", "rule", "detail")
 	for _, e := range l.Records {
-		t.printable(e.place(), e.Sink, e.Reason, orDash(e.Rule), e.Detail)
+		t.row(e.place(), e.Sink, e.Reason, orDash(e.Rule), e.Detail)
 	}
 	t.w.Flush()
 	if more := l.Total - int64(len(l.Records)); more > 0 {
@@ -102,15 +101,7 @@ func (l *refusedList) writeRecords(b *strings.Builder) {
 func (l *refusedList) writeCauses(b *strings.Builder) {
 	t := table(b, "records", "pipeline", "sink", "contract", "reason", "rule", "latest")
 	for _, c := range l.Causes {
-		t.printable(grouped(c.Records), c.Pipeline, c.Sink, c.Contract, c.Reason, orDash(c.Rule), c.Latest.Format(time.RFC3339))
+		t.row(grouped(c.Records), c.Pipeline, c.Sink, c.Contract, c.Reason, orDash(c.Rule), c.Latest.Format(time.RFC3339))
 	}
 	t.w.Flush()
-}
-
-// printable adds a row whose cells may quote records.
-func (t columns) printable(cells ...string) {
-	for i, c := range cells {
-		cells[i] = preview.Printable(c)
-	}
-	t.row(cells...)
 }

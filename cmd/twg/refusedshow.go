@@ -48,7 +48,7 @@ func (c *refusedShowCmd) Run(ctx context.Context, a *app) error {
 
 func (c *refusedShowCmd) write(k refusedStore, r *sdk.RefusedRecord) error {
 	if c.JSON {
-		return writePrintableJSON(k.file.app, k.record(r))
+		return writeJSON(k.file.app, k.record(r))
 	}
 	s := sheet{hide: k.file.config.Secrets.Hide}
 	s.refusal(k.entry(r))

@@ -129,13 +129,3 @@ func shown(code int, secrets *config.Secrets, doing string, err error) error {
 	}
 	return &exitError{code, errors.New(preview.Printable(secrets.Hide(fmt.Sprintf("%s: %v", doing, err))))}
 }
-
-// writePrintableJSON is writeJSON for what quotes records.
-func writePrintableJSON(a *app, v any) error {
-	var text strings.Builder
-	if err := writeJSON(&app{stdout: &text}, v); err != nil {
-		return err
-	}
-	_, err := fmt.Fprint(a.stdout, preview.PrintableJSON(text.String()))
-	return err
-}

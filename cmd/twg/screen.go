@@ -4,6 +4,7 @@ import (
 	"io"
 	"sync"
 
+	"github.com/charmbracelet/x/ansi"
 	"github.com/mattn/go-isatty"
 	"golang.org/x/sys/unix"
 )
@@ -54,8 +55,8 @@ func (s *screen) Write(p []byte) (int, error) {
 func (s *screen) show(line string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if n := s.width(); n > 0 && len(line) >= n {
-		line = line[:n-1]
+	if n := s.width(); n > 0 {
+		line = ansi.Truncate(line, n-1, "")
 	}
 	s.line = line
 	io.WriteString(s.w, eraseLine+line)

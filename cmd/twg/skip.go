@@ -53,7 +53,8 @@ func (c *skipCmd) skip(ctx context.Context, in *intervention) error {
 	} else if err != nil {
 		return in.about(in.p, fmt.Errorf("skip %s: %w", record, err))
 	}
-	in.say("saved %s\nskipped %s; twg run continues after it", path, record)
+	in.say("saved %s", path)
+	in.say("skipped %s; twg run continues after it", record)
 	in.say("to send it again: %s", in.cfg.Command("skip", "--resend="+path))
 	return nil
 }

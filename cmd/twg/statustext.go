@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/twg-io/twg/sdk"
@@ -187,21 +186,4 @@ func orDash(s string) string {
 		return "-"
 	}
 	return s
-}
-
-// columns is a table with a head.
-type columns struct{ w *tabwriter.Writer }
-
-func table(w io.Writer, head ...string) columns {
-	t := columns{tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)}
-	for i, h := range head {
-		head[i] = strings.ToUpper(h)
-	}
-	t.row(head...)
-	return t
-}
-
-// row adds a row. The last cell is not padded.
-func (t columns) row(cells ...string) {
-	fmt.Fprintln(t.w, "  "+strings.Join(cells, "\t"))
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 
+	"github.com/twg-io/twg/host/contract/preview"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -25,7 +26,7 @@ type namer map[streamName]int
 func (n namer) add(s streamName) { n[s.short()]++ }
 
 func (n namer) text(s streamName) string {
-	out := fmt.Sprintf("%s/%d", s.Topic, s.Partition)
+	out := fmt.Sprintf("%s/%d", preview.Printable(s.Topic), s.Partition)
 	if n[s.short()] > 1 {
 		out += fmt.Sprintf(" (incarnation %s)", s.Incarnation)
 	}

@@ -3,7 +3,6 @@ package pipeline
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -51,15 +50,11 @@ func (e *env) haltForRefusals(err error) bool {
 	return ok
 }
 
-var plainWord = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
-
 // Command returns a twg command for this pipeline that can be pasted into a shell.
 func (c *Config) Command(args ...string) string {
 	words := slices.Concat([]string{"twg"}, args, c.CommandArgs)
 	for i, w := range words {
-		if !plainWord.MatchString(w) {
-			words[i] = "'" + strings.ReplaceAll(w, "'", `'\''`) + "'"
-		}
+		words[i] = sdk.ShellQuote(w)
 	}
 	return strings.Join(words, " ")
 }

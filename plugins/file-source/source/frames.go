@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/twg-io/twg/internal/faultpoint"
@@ -179,8 +178,8 @@ func (w *frames) sealed(witness content.Witness) content.Witness {
 func (w *frames) tooLong() error {
 	return sdk.Errorf(sdk.KindFatal, "read "+w.tn.path, "at position %d: %w = %d. "+
 		"Nothing at or after it was delivered. Raise max_record_bytes, or save the record to a file and go on without it: "+
-		"twg skip --stream='%s/0' --position=%[1]d --incarnation=%[5]s PIPELINE_FILE",
-		w.next(), errTooLong, w.r.limits.MaxRecordBytes, strings.ReplaceAll(w.tn.name.Topic, "'", `'\''`), w.tn.name.Incarnation)
+		"twg skip --stream=%s --position=%[1]d --incarnation=%[5]s PIPELINE_FILE",
+		w.next(), errTooLong, w.r.limits.MaxRecordBytes, sdk.ShellQuote(w.tn.name.Topic+"/0"), w.tn.name.Incarnation)
 }
 
 // encode makes a batch with memory of its own.
