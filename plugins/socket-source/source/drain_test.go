@@ -109,6 +109,22 @@ func TestDrainCutsOffATCPPeerThatStays(t *testing.T) {
 	h.awaitLog("connected=1 unconfirmed_records=0")
 }
 
+// A syslog daemon looks for the end-of-file between its writes, and one may cross it.
+func TestDrainReadsWhatCrossesItsEndOfFile(t *testing.T) {
+	address := freeAddress(t)
+	h := stalled(t, `"listen":%q`, address)
+	h.resumeCredit()
+	c := dial(t, "tcp", address)
+	c.send("a\n")
+	h.await("a")
+	wait := h.drain()
+	c.expectEnd()
+	c.send("crossing\n")
+	c.Close()
+	wait()
+	h.await("a", "crossing")
+}
+
 func TestDrainCutsOffAPeerThatNeverSaysHello(t *testing.T) {
 	cert, key := certificate(t)
 	address := freeAddress(t)
@@ -150,7 +166,7 @@ func TestPatience(t *testing.T) {
 			p, began := newPeer(&reader{seats: make(chan struct{}, 2)}, nil), time.Now()
 			p.reading.Store(c.reading)
 			p.queued.Store(c.queued)
-			if cut := p.outstays(ctx); cut != (c.want != never) || time.Since(began) != c.want {
+			if cut := p.outstays(ctx, patience); cut != (c.want != never) || time.Since(began) != c.want {
 				t.Errorf("%s: cut off: %t, after %v", name, cut, time.Since(began))
 			}
 		})
