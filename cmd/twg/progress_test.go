@@ -1,6 +1,7 @@
 package main
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -28,6 +29,23 @@ func TestProgressLine(t *testing.T) {
 	got = progressLine("p", pipeline.Status{Records: 1_234_567, Bytes: 5_000_000}, &last, began.Add(3*time.Second), true)
 	if want := "p: 1,234,567 records, 0 records/s, 0.00 MB/s, lag unknown, no stream assigned"; got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
+	}
+}
+
+func TestAnUnchangedLineIsLoggedOnceAMinute(t *testing.T) {
+	var l logged
+	var got []int
+	for second := 0; second <= 140; second += 5 {
+		line := "idle"
+		if second == 70 {
+			line = "busy"
+		}
+		if l.due(line, noon.Add(time.Duration(second)*(time.Second-time.Microsecond))) {
+			got = append(got, second)
+		}
+	}
+	if want := []int{0, 60, 70, 75, 135}; !slices.Equal(got, want) {
+		t.Errorf("logged at %v s, want %v", got, want)
 	}
 }
 
