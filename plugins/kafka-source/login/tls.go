@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/twg-io/twg/plugins/kafka-source/dial"
 	"github.com/twg-io/twg/sdk"
-	"github.com/twg-io/twg/sdk/socket"
 )
 
 // TLS says how connections are encrypted. An empty block uses the system's
@@ -70,11 +70,11 @@ func (t *TLS) Dial(ctx context.Context, network, address string) (net.Conn, erro
 func dialTLS(ctx context.Context, network, address string, config *tls.Config) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
 	defer cancel()
-	raw, err := new(net.Dialer).DialContext(ctx, network, address)
+	raw, err := dial.TCP(ctx, network, address)
 	if err != nil {
 		return nil, err
 	}
-	conn := tls.Client(socket.Direct(raw), config)
+	conn := tls.Client(raw, config)
 	if err := conn.HandshakeContext(ctx); err != nil {
 		raw.Close()
 		return nil, err

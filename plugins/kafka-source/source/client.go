@@ -3,18 +3,15 @@ package source
 import (
 	"context"
 	"log/slog"
-	"net"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/twg-io/twg/sdk/socket"
+	"github.com/twg-io/twg/plugins/kafka-source/dial"
 )
-
-// dialTimeout is franz-go's own.
-const dialTimeout = 10 * time.Second
 
 // maxResponse bounds one response: a batch that is larger than what was asked
 // for comes whole.
@@ -22,11 +19,11 @@ const maxResponse = 1 << 30
 
 // access is what any client needs to talk to the brokers. Clients that share it share their tokens.
 func (s *Settings) access() []kgo.Opt {
-	dial := socket.Dialing((&net.Dialer{Timeout: dialTimeout}).DialContext)
+	open := dial.TCP
 	if s.TLS != nil {
-		dial = s.TLS.Dial
+		open = s.TLS.Dial
 	}
-	opts := []kgo.Opt{kgo.ClientID(s.ClientID), kgo.Dialer(dial), kgo.DisableClientMetrics()}
+	opts := []kgo.Opt{kgo.ClientID(s.ClientID), kgo.Dialer(dial.Lasting(open)), kgo.DisableClientMetrics()}
 	if s.SASL != nil {
 		opts = append(opts, kgo.SASL(s.SASL.Login()))
 	}
@@ -105,9 +102,7 @@ func (l clientLog) Level() kgo.LogLevel {
 
 func (l clientLog) Log(level kgo.LogLevel, msg string, keyvals ...any) {
 	at := slog.LevelDebug
-	// The client retries what it calls errors, and clientHooks report the group's. A
-	// topic that was created again is read, whatever the client says of its own fetches.
-	if level <= kgo.LogLevelWarn && msg != "group manage loop errored" && !strings.HasPrefix(msg, "metadata has a new ID for a topic") {
+	if level <= kgo.LogLevelWarn && !misleads(msg, keyvals) { // the client retries what it calls errors
 		at = slog.LevelWarn
 	}
 	if at >= slog.LevelWarn {
@@ -120,4 +115,12 @@ func (l clientLog) Log(level kgo.LogLevel, msg string, keyvals ...any) {
 		}
 	}
 	l.log.Log(context.Background(), at, msg, keyvals...)
+}
+
+// misleads reports whether a warning is better left out. clientHooks report the group's errors. A topic that was
+// created again is read, whatever the client says of its own fetches. A broker that wants a login hangs up, and is not silent.
+func misleads(msg string, keyvals []any) bool {
+	timedOut := func(v any) bool { err, _ := v.(error); return isTimeout(err) }
+	return msg == "group manage loop errored" || strings.HasPrefix(msg, "metadata has a new ID for a topic") ||
+		strings.HasSuffix(msg, "(is SASL missing?)") && slices.ContainsFunc(keyvals, timedOut)
 }

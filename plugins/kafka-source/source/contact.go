@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -96,11 +97,19 @@ func (r *reader) unreachable(err error, late bool) error {
 	case !late:
 		return nil
 	case rule != outage, errors.Is(err, errAdvertised):
-		return sdk.Errorf(sdk.KindRetryable, r.reaching(), "no connection within %s: %w%s", r.contactWithin(), err, rule.hint())
+		return sdk.Errorf(sdk.KindRetryable, r.reaching(), "no connection within %s: %w%s", r.contactWithin(), plain{err}, rule.hint())
 	}
-	hint := ""
-	if r.set.SASL != nil {
-		hint = " (and sasl: a broker that refuses a password may just hang up)"
+	advice := cmp.Or(hintFor(err), " (check that they run and that the addresses are right)")
+	return sdk.Errorf(sdk.KindRetryable, r.reaching(), "none answered within %s: %w%s%s", r.contactWithin(), plain{err}, advice, r.set.loginHint(err))
+}
+
+// loginHint names the faults of a login that look like an outage of the brokers.
+func (s *Settings) loginHint(err error) string {
+	switch {
+	case s.SASL == nil:
+		return ""
+	case s.SASL.TokenURL != "" && isTimeout(err):
+		return "; also check that sasl.token_url answers"
 	}
-	return sdk.Errorf(sdk.KindRetryable, r.reaching(), "none answered within %s; check that they run and that the addresses are right%s: %w", r.contactWithin(), hint, err)
+	return "; also check sasl: a broker that refuses a password may just hang up"
 }

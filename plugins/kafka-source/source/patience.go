@@ -1,12 +1,10 @@
 package source
 
 import (
-	"context"
 	"crypto/tls"
 	"errors"
 	"net"
 	"slices"
-	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
@@ -100,13 +98,4 @@ func (r *rule) hint() string {
 		return ""
 	}
 	return " (" + r.advice + ")"
-}
-
-// explain is an error with its advice. The text of our own deadline would tell nobody what to do.
-func explain(err error) string {
-	if errors.Is(err, context.DeadlineExceeded) && ruleFor(err) == outage {
-		return strings.ReplaceAll(err.Error(), context.DeadlineExceeded.Error(), "timed out") +
-			" (check that the brokers are neither frozen nor overloaded, and that no firewall drops their packets)"
-	}
-	return err.Error() + ruleFor(err).hint()
 }
