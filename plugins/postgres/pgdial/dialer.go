@@ -163,7 +163,7 @@ func (d *Dialer) login(ctx context.Context) (*pgx.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	cfg.ConnectTimeout, cfg.DialFunc = d.opt.ConnectTimeout, counting(socket.Dialing(cfg.DialFunc))
+	cfg.ConnectTimeout, cfg.DialFunc = d.opt.ConnectTimeout, counting(socket.Dialing(probing(cfg.DialFunc)))
 	cfg.OnNotice = failUnconfirmed
 	cfg.ValidateConnect = pgconn.ValidateConnectTargetSessionAttrsReadWrite
 	// The statements rely on the server's describing their parameters, whatever the DSN asks of the driver.

@@ -48,7 +48,7 @@ func (d *Dialer) setUp(ctx context.Context, conn *pgx.Conn) error {
 }
 
 // settings are what the session's guarantee rests on, whatever role, database
-// or a login trigger have set. The idle timeout and the keepalives are for
+// or a login trigger have set. The idle timeout is for
 // backends whose client has vanished without a word. Types are compared by their unquoted names.
 // Only a warning tells that a standby has not confirmed a commit.
 func (d *Dialer) settings() string {
@@ -57,7 +57,7 @@ func (d *Dialer) settings() string {
 		commit = "remote_apply"
 	}
 	return fmt.Sprintf(`set synchronous_commit = %s; set statement_timeout = %d; set idle_in_transaction_session_timeout = 60000;
-		set client_encoding = 'UTF8'; set client_min_messages = warning; set quote_all_identifiers = off; set tcp_keepalives_idle = 30; set tcp_keepalives_interval = 10; set tcp_keepalives_count = 3`, commit, d.opt.StatementTimeout.Milliseconds())
+		set client_encoding = 'UTF8'; set client_min_messages = warning; set quote_all_identifiers = off; %s`, commit, d.opt.StatementTimeout.Milliseconds(), endIfVanished)
 }
 
 // check also completes p, to save a round trip.

@@ -117,13 +117,24 @@ func (w *watcher) miss() {
 
 func (w *watcher) ask(ctx context.Context) (reason string, err error) {
 	if w.conn == nil {
-		if w.conn, err = w.dial.login(ctx); err != nil {
+		if err = w.connect(ctx); err != nil {
 			return "", err
 		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, w.dial.opt.ConnectTimeout)
 	defer cancel()
 	return obstacle(ctx, w.conn, w.process)
+}
+
+// connect sees to it that this connection, if it is cut off too, does not take up one of the server's for hours.
+func (w *watcher) connect(ctx context.Context) (err error) {
+	if w.conn, err = w.dial.login(ctx); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, w.dial.opt.ConnectTimeout)
+	defer cancel()
+	_, err = w.conn.Exec(ctx, endIfVanished)
+	return err
 }
 
 func (w *watcher) disconnect() {
