@@ -40,9 +40,9 @@ func (l *lane) discard() { pgdial.Discard(l.db.conn) }
 // run writes what comes until the queue is closed, ctx ends or something fails.
 func (l *lane) run(ctx context.Context, q *sinkkit.Queue) error {
 	defer l.discard()
-	write := l.writer()
+	write, portions := l.writer(), portions{timeout: l.cfg.set.StatementTimeout}
 	err := q.Drain(ctx, func(ctx context.Context, jobs []*sinkkit.Job) error {
-		return l.loan.write(ctx, func() error { return write(ctx, jobs) })
+		return l.loan.write(ctx, func() error { return portions.write(ctx, jobs, write) })
 	})
 	if l.loan.end(); err != nil {
 		return l.whyEnded(ctx, err)

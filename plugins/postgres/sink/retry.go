@@ -20,6 +20,7 @@ const (
 	insufficientPrivilege  = "42501"
 	internalError          = "XX000"
 	invalidColumnReference = "42P10"
+	queryCanceled          = "57014"
 	undefinedTable         = "42P01"
 )
 
@@ -46,6 +47,9 @@ func advise(err error) error {
 	if pg, ok := errors.AsType[*pgconn.PgError](err); ok && pg.Code == invalidColumnReference && pg.Detail != "" && sdk.KindOf(err) != sdk.KindFatal {
 		return fmt.Errorf("%w: %s", err, pg.Detail) // only that tells of a publication which forbids updates
 	}
+	if verdict.Code(err) == queryCanceled {
+		return fmt.Errorf("%w; if locks, triggers or a slow link make that the rule, raise the sink's statement_timeout", err)
+	}
 	if errors.Is(err, net.ErrClosed) {
 		return fmt.Errorf("%w; the other side has ended it, or has failed over: see the server's log, idle_session_timeout, and any pooler or firewall", err)
 	}
@@ -58,7 +62,7 @@ type again struct {
 	reason string
 }
 
-// judge rolls back and says what is next. An error ends the session.
+// judge rolls back and says what is next. An error other than tooMany ends the session.
 func (l *lane) judge(ctx context.Context, t *tx, err error) (again, error) {
 	stale := errors.Is(err, pgstore.ErrFenced) || errors.Is(err, pgstore.ErrMoved)
 	if !stale && endsSession(t, err) {
@@ -82,6 +86,9 @@ func (l *lane) judge(ctx context.Context, t *tx, err error) (again, error) {
 		if err := l.trouble.Wait(advise(err)); sdk.KindOf(err) == sdk.KindFatal {
 			return again{}, err
 		}
+	}
+	if divisible(t.jobs, err) {
+		return again{}, tooMany(t.jobs)
 	}
 	return next, nil
 }

@@ -122,6 +122,9 @@ func (l *typedLane) backOff(t *typedTx, cause error) ([]*sinkkit.Job, error) {
 			return nil, err
 		}
 	}
+	if divisible(t.jobs, cause) {
+		return nil, tooMany(t.jobs)
+	}
 	if l.failures++; l.failures >= tries {
 		l.answer(&t.tx, sdk.Retryable, verdict.Reason(cause))
 		return nil, nil

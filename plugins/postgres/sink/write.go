@@ -19,7 +19,7 @@ const (
 
 // write writes jobs in one transaction, and answers them. An error ends the
 // session: what became of the transaction is then found out by the next one,
-// which ends this one's backends and reads the coverage.
+// which ends this one's backends and reads the coverage. Only tooMany does not.
 func (l *lane) write(ctx context.Context, jobs []*sinkkit.Job) error {
 	l.pause(ctx)
 	defer l.cfg.dial.Watch(ctx, l.db.conn)()

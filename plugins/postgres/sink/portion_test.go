@@ -1,0 +1,95 @@
+//go:build services
+
+package sink
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/twg-io/twg/sdk"
+	"github.com/twg-io/twg/sdk/sinkkit"
+)
+
+// eightAtOnce makes one transaction of eight batches of a row.
+const eightAtOnce = `,"linger":"10s","max_tx_rows":8`
+
+// timeForThreeRows stands for statement_timeout, whatever the machine's speed.
+func timeForThreeRows(table string) string {
+	return `create function f() returns trigger language plpgsql as $$ begin
+		if length(set_config('t.rows', concat(current_setting('t.rows', true), 'x'), true)) > 3 then raise query_canceled; end if; return new; end $$;
+		create trigger f before insert on ` + table + ` for each row execute function f()`
+}
+
+func (s *session) wantEightDurable(batch func(position int64) *sdk.Batch) {
+	var sent []uint64
+	for position := range int64(8) {
+		sent = append(sent, s.send(batch(position)))
+	}
+	for _, seq := range sent {
+		if o := s.answer(seq, 1)[0]; o.Kind != sdk.Durable {
+			s.t.Fatalf("batch %d: %+v", seq, o)
+		}
+	}
+}
+
+func TestATransactionThatTimesOutIsDivided(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, shared)
+	r.set = eightAtOnce
+	s := r.sink()
+	e := r.acquire(s, "one", streamA)[0]
+	r.exec(timeForThreeRows("raw"))
+	r.open(s).wantEightDurable(func(p int64) *sdk.Batch { return span(t, e, p, p+1) })
+	if rows, got := r.rows(), r.held(s, streamA); rows != 8 || got != held(0, 8) {
+		t.Errorf("%d rows, and %s held", rows, got)
+	}
+}
+
+func TestATimeoutComesWithAdvice(t *testing.T) {
+	if err := advise(&pgconn.PgError{Code: queryCanceled}); !strings.Contains(err.Error(), "raise the sink's statement_timeout") {
+		t.Error(err)
+	}
+}
+
+func TestATypedTransactionThatTimesOutIsDivided(t *testing.T) {
+	r := newTypedRig(t, "upsert")
+	r.set = eightAtOnce
+	h := r.start(streamA)
+	r.query(timeForThreeRows("$T"))
+	h.wantEightDurable(func(p int64) *sdk.Batch { return h.batch(p, put(int(p), 1)) })
+	r.want("select count(*) from $T", "8")
+}
+
+func TestPortionsFollowTheSpeedOfTheLink(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := portions{timeout: time.Minute}
+		for _, step := range []struct {
+			perJob time.Duration
+			want   string
+		}{{25 * time.Second, "[8 4 2 2 2 2]"}, {25 * time.Second, "[2 2 2 2]"}, {time.Second, "[2 4 2]"}, {time.Second, "[8]"}} {
+			if got := attempts(t, &p, step.perJob); got != step.want {
+				t.Errorf("at %v for a job: %s, want %s", step.perJob, got, step.want)
+			}
+		}
+	})
+}
+
+// attempts lists the sizes of the transactions that eight jobs take.
+func attempts(t *testing.T, p *portions, perJob time.Duration) string {
+	var sizes []int
+	_ = p.write(t.Context(), make([]*sinkkit.Job, 8), func(_ context.Context, jobs []*sinkkit.Job) error {
+		sizes = append(sizes, len(jobs))
+		takes := time.Duration(len(jobs)) * perJob
+		if <-time.After(takes); takes > p.timeout {
+			return tooMany(jobs)
+		}
+		return nil
+	})
+	return fmt.Sprint(sizes)
+}
