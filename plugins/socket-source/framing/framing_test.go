@@ -9,6 +9,9 @@ import (
 
 // all decodes what comes in pieces of step bytes.
 func all(d Decoder, b []byte, step int) (records []string, rest []byte, err error) {
+	if s, ok := d.(*Syslog); ok {
+		d = &Syslog{Most: s.Most} // that of a new connection
+	}
 	lo, hi := 0, 0
 	for {
 		r, n, err := d.Next(b[lo:hi])
@@ -48,9 +51,9 @@ func TestDecoders(t *testing.T) {
 		{"a line without end", Lines{Most: 5}, "123456", nil, "123456", 6},
 		{"length", Length{5}, string(framed("a", "", "\n\x00", "12345")) + "\x00", []string{"a", "", "\n\x00", "12345"}, "\x00", 0},
 		{"a length too large", Length{5}, string(framed("a", "123456")), []string{"a"}, string(framed("123456")), 6},
-		{"syslog", Syslog{12}, "6 <1>a\nb<2>c\n12 <3>4567890123 <", []string{"<1>a\nb", "<2>c", "<3>456789012"}, "3 <", 0},
-		{"syslog with other templates", Syslog{14}, "2 {}2026-01\n7\n0 <\n12345678901 <\n", []string{"{}", "2026-01", "7", "0 <", "12345678901 <"}, "", 0},
-		{"a count beside the limit", Syslog{1}, "1 <2 <1", []string{"<"}, "2 <1", 2},
+		{"syslog", &Syslog{Most: 12}, "6 <1>a\nb<2>c\n12 <3>4567890123 <", []string{"<1>a\nb", "<2>c", "<3>456789012"}, "3 <", 0},
+		{"syslog with other templates", &Syslog{Most: 14}, "2 {}2026-01\n7\n0 <\n12345678901 <\n", []string{"{}", "2026-01", "7", "0 <", "12345678901 <"}, "", 0},
+		{"a count beside the limit", &Syslog{Most: 1}, "1 <2 <1", []string{"<"}, "2 <1", 2},
 		{"the largest length", Length{5}, "\xff\xff\xff\xff", nil, "\xff\xff\xff\xff", 1<<32 - 1},
 	} {
 		for _, step := range []int{1, 2, 3, 100} {
@@ -90,4 +93,4 @@ func fuzz(f *testing.F, d Decoder, most int) {
 
 func FuzzLines(f *testing.F)  { fuzz(f, Lines{Most: 16}, 16) }
 func FuzzLength(f *testing.F) { fuzz(f, Length{16}, 16) }
-func FuzzSyslog(f *testing.F) { fuzz(f, Syslog{16}, 16) }
+func FuzzSyslog(f *testing.F) { fuzz(f, &Syslog{Most: 16}, 16) }

@@ -163,7 +163,7 @@ func TestPatience(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), never)
 			defer cancel()
-			p, began := newPeer(&reader{seats: make(chan struct{}, 2)}, nil), time.Now()
+			p, began := newPeer(&reader{set: &Settings{}, seats: make(chan struct{}, 2)}, nil), time.Now()
 			p.reading.Store(c.reading)
 			p.queued.Store(c.queued)
 			if cut := p.outstays(ctx, patience); cut != (c.want != never) || time.Since(began) != c.want {

@@ -27,13 +27,16 @@ const (
 type peer struct {
 	*reader
 	conn    net.Conn
+	decoder framing.Decoder
 	buf     []byte
 	lo, hi  int // what is read and not taken yet
 	builder frame.Builder
 	reading atomic.Bool // watched by a drain
 }
 
-func newPeer(r *reader, c net.Conn) *peer { return &peer{reader: r, conn: c} }
+func newPeer(r *reader, c net.Conn) *peer {
+	return &peer{reader: r, conn: c, decoder: decoderOf(r.set)}
+}
 
 // stream sends what the peer says under whatever run there is.
 func (p *peer) stream(ctx context.Context) error {

@@ -15,14 +15,13 @@ import (
 // reader is an open source. Its goroutines, all ended by Close: serve, which
 // accepts, and one or two a connection.
 type reader struct {
-	set     *Settings
-	log     *slog.Logger
-	sparse  *sparse
-	events  sdk.Events
-	limits  sdk.Limits
-	stream  *stream
-	decoder framing.Decoder
-	tls     *tls.Config // nil: none
+	set    *Settings
+	log    *slog.Logger
+	sparse *sparse
+	events sdk.Events
+	limits sdk.Limits
+	stream *stream
+	tls    *tls.Config // nil: none
 
 	// seats bounds connections. With resume, speaker is the one that speaks for
 	// the stream.
@@ -43,7 +42,7 @@ type reader struct {
 
 func open(set *Settings, log *slog.Logger, ev sdk.Events) (*reader, error) {
 	r := &reader{
-		set: set, log: log, sparse: newSparse(log), events: ev, limits: ev.Limits(), decoder: decoderOf(set),
+		set: set, log: log, sparse: newSparse(log), events: ev, limits: ev.Limits(),
 		stream: newStream(sdk.Stream{Cluster: set.Cluster, Topic: set.Stream}), seats: make(chan struct{}, set.seats()),
 	}
 	if set.TLS != nil {
@@ -62,7 +61,7 @@ func open(set *Settings, log *slog.Logger, ev sdk.Events) (*reader, error) {
 func decoderOf(set *Settings) framing.Decoder {
 	switch set.Framing {
 	case "syslog":
-		return framing.Syslog{Most: int(set.MaxFrameBytes)}
+		return &framing.Syslog{Most: int(set.MaxFrameBytes)}
 	case "length":
 		return framing.Length{Most: int(set.MaxFrameBytes)}
 	}

@@ -17,6 +17,19 @@ func TestRecordsThatEndWithAZeroByte(t *testing.T) {
 	sendFramed(t, "lines", text).awaitLog("4 bytes are dropped. If it ends its records with a zero byte")
 }
 
+func TestALaterLineOfAMessageMayBeginWithANumber(t *testing.T) {
+	sendFramed(t, "syslog", "<1>a\n404 not found\n20260131 <html>\n<2>b\n").await("<1>a", "404 not found", "20260131 <html>", "<2>b")
+}
+
+func TestEachSyslogPeerHasItsOwnFraming(t *testing.T) {
+	address := freeAddress(t)
+	h := newHost(t).open(`"listen":%q,"framing":"syslog"`, address)
+	dial(t, "tcp", address).send("<1>a\n")
+	h.await("<1>a")
+	dial(t, "tcp", address).send("2 {}")
+	h.await("<1>a", "{}")
+}
+
 func TestCountedSyslogMessages(t *testing.T) {
 	sendFramed(t, "syslog", "6 <1>a\nb<2>c\n").await("<1>a\nb", "<2>c")
 	sendFramed(t, "lines", "4 <1>a").awaitLog("6 bytes are dropped. For syslog's octet counting")
