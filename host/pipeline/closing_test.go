@@ -2,6 +2,8 @@ package pipeline
 
 import (
 	"context"
+	"log/slog"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -78,6 +80,19 @@ func TestASignalEndsTheWaitForAStartingSecondary(t *testing.T) {
 		signalled := time.Now()
 		if stop(); time.Since(signalled) > 0 {
 			t.Errorf("the stop took %v", time.Since(signalled))
+		}
+	})
+}
+
+func TestASinkThatDoesNotCloseIsNamedInPlainWords(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var log strings.Builder
+		cfg := shortRun()
+		cfg.Sink, cfg.Logger = slowToClose{cfg.Sink.(ingestStore)}, slog.New(slog.NewTextHandler(&log, nil))
+		p, stop := launch(t, cfg)
+		<-p.done
+		if stop(); !strings.Contains(log.String(), "the sink did not close in time") || strings.Contains(log.String(), "context deadline") {
+			t.Error(&log)
 		}
 	})
 }

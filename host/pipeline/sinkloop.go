@@ -2,6 +2,7 @@ package pipeline
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/twg-io/twg/host/internal/sinksession"
@@ -47,7 +48,11 @@ func (p *Pipeline) serveSession(ctx, end context.Context, ses *session) error {
 
 // closeWriter closes a stopped session gracefully, and aborts any other.
 func (p *Pipeline) closeWriter(end context.Context, w sdk.Writer, why error) {
-	if err := sinksession.Close(end, w, why != sinksession.ErrStopped); err != nil && why == sinksession.ErrStopped {
+	switch err := sinksession.Close(end, w, why != sinksession.ErrStopped); {
+	case err == nil || why != sinksession.ErrStopped:
+	case errors.Is(err, context.DeadlineExceeded):
+		p.log.Warn("the sink did not close in time; what it has not confirmed stays uncommitted")
+	default:
 		p.log.Warn("closing the sink", "error", err)
 	}
 }

@@ -66,7 +66,7 @@ func (s *Settings) check() sdk.Diagnostics {
 	var d sdk.Diagnostics
 	for i, b := range s.Brokers {
 		if why := badAddress(b); why != "" {
-			d = append(d, diagnose([]string{"brokers", strconv.Itoa(i)}, "Not a broker's address", why+" Write host:port, for example 127.0.0.1:9092."))
+			d = append(d, diagnose([]string{"brokers", strconv.Itoa(i)}, "Not a broker's address", why+" Write host:port, for example 127.0.0.1:9092 or [::1]:9092."))
 		}
 	}
 	seen := make(map[string]bool)
