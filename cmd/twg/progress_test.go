@@ -89,7 +89,7 @@ func TestScreen(t *testing.T) {
 	s.show("20 records")
 	s.keep()
 	s.Write([]byte("the end\n"))
-	want := eraseLine + "10 records" + eraseLine + "a log line\n10 records" + eraseLine + "20 records\nthe end\n"
+	want := eraseLine + "10 record…" + eraseLine + "a log line\n10 record…" + eraseLine + "20 records\nthe end\n"
 	if out.String() != want {
 		t.Errorf("got  %q\nwant %q", out.String(), want)
 	}
@@ -99,7 +99,7 @@ func TestScreenCutsByColumns(t *testing.T) {
 	var out strings.Builder
 	s := &screen{w: &out, terminal: true, width: func() int { return 11 }}
 	s.show("p: 日本語のログ")
-	if want := eraseLine + "p: 日本語"; out.String() != want {
+	if want := eraseLine + "p: 日本語…"; out.String() != want {
 		t.Errorf("got %q, want %q", out.String(), want)
 	}
 }

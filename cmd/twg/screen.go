@@ -4,9 +4,10 @@ import (
 	"io"
 	"sync"
 
-	"github.com/charmbracelet/x/ansi"
 	"github.com/mattn/go-isatty"
 	"golang.org/x/sys/unix"
+
+	"github.com/twg-io/twg/host/contract/preview"
 )
 
 // screen is stderr with at most one line at its end that is written over and
@@ -56,7 +57,7 @@ func (s *screen) show(line string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if n := s.width(); n > 0 {
-		line = ansi.Truncate(line, n-1, "")
+		line = preview.Clip(line, n-1)
 	}
 	s.line = line
 	io.WriteString(s.w, eraseLine+line)

@@ -25,7 +25,7 @@ func (s strip) width() int { return uniseg.StringWidth(s[0]) + len(gutter) }
 func newStrip(name, kind string, cells []string, alignRight bool) strip {
 	lines, width := append(strip{name, kind}, cells...), 0
 	for i := range lines {
-		lines[i] = clip(lines[i], cellWidth)
+		lines[i] = Clip(lines[i], cellWidth)
 		width = max(width, uniseg.StringWidth(lines[i]))
 	}
 	for i, line := range lines {

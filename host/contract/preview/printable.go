@@ -41,8 +41,8 @@ func PrintableJSON(text string) string {
 	return b.String()
 }
 
-// clip makes text printable and at most width columns wide.
-func clip(text string, width int) string {
+// Clip makes text printable and at most width columns wide.
+func Clip(text string, width int) string {
 	const bytesPerColumn = 32
 	text = Printable(text[:min(len(text), width*bytesPerColumn)])
 	if uniseg.StringWidth(text) <= width {

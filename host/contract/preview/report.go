@@ -133,7 +133,7 @@ func groupRefusals(refused []sdk.Refusal, s *sample.Sample) []*Refusal {
 
 func (g *Refusal) add(r sample.Record, detail string) {
 	if g.Count++; len(g.Examples) < maxExamples {
-		g.Examples = append(g.Examples, Example{r.Where, detail, clip(string(r.Value), exampleWidth)})
+		g.Examples = append(g.Examples, Example{r.Where, detail, Clip(string(r.Value), exampleWidth)})
 	}
 }
 

@@ -40,7 +40,7 @@ func (g *Refusal) write(b *strings.Builder, width int) {
 	fmt.Fprintf(b, "Refused by %q (%s): %s\n", g.Contract, why, count(g.Count, "record"))
 	for _, e := range g.Examples {
 		wrap(b, width, "  ", e.Record+": "+e.Detail)
-		fmt.Fprintf(b, "    %s\n", clip(e.Value, width-4))
+		fmt.Fprintf(b, "    %s\n", Clip(e.Value, width-4))
 	}
 	b.WriteByte('\n')
 }
