@@ -3,6 +3,7 @@
 package sink
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
@@ -10,22 +11,26 @@ import (
 )
 
 func TestAForgottenStreamIsClaimedAgain(t *testing.T) {
-	r := newRig(t, shared)
-	s := r.sink()
-	ses, epoch := r.open(s), r.acquire(s, "host", streamA)[0]
-	ses.deliver(span(t, epoch, 0, 10))
-	r.writeFiles(s, ses, maxStates)
-	r.exec("delete from _twg.backends")
-	ses.deliver(span(t, epoch, 5, 20))
-	if got, rows := r.held(s, streamA), r.rows(); got != held(0, 20) || rows != maxStates+20 {
-		t.Errorf("held %s and %d rows", got, rows)
-	}
-	if n := r.number("select count(*) from _twg.backends"); n != 1 {
-		t.Errorf("%d streams were claimed again, want the one", n)
+	const files = maxStates * 5 / 4 // each of two connections gets fewer than maxStates
+	for _, connections := range []int{1, 2} {
+		r := newRig(t, shared)
+		r.set = fmt.Sprint(`,"connections":`, connections)
+		s := r.sink()
+		ses, epoch := r.open(s), r.acquire(s, "host", streamA)[0]
+		ses.deliver(span(t, epoch, 0, 10))
+		r.writeFiles(s, ses, files)
+		r.exec("delete from _twg.backends")
+		ses.deliver(span(t, epoch, 5, 20))
+		if got, rows := r.held(s, streamA), r.rows(); got != held(0, 20) || rows != files+20 {
+			t.Errorf("%d connections: held %s and %d rows", connections, got, rows)
+		}
+		if n := r.number("select count(*) from _twg.backends"); n != 1 {
+			t.Errorf("%d connections: %d streams were claimed again, want the one", connections, n)
+		}
 	}
 }
 
-// writeFiles writes one row of each of n streams, all through the first connection.
+// writeFiles writes one row of each of n streams.
 func (r *rig) writeFiles(s *Sink, ses *session, n int) {
 	streams, pieces := make([]sdk.Stream, n), make([]piece, n)
 	for i := range streams {

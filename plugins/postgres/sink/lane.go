@@ -32,6 +32,7 @@ type lane struct {
 }
 
 func newLane(w *writer, cfg *config, o *opened, t *trouble.Tracker) *lane {
+	w.lanes.Add(1)
 	return &lane{w: w, cfg: cfg, db: o, loan: newLoan(o), trouble: t, states: map[pgstore.Claim]*pgstore.State{}, epochs: map[sdk.Stream]sdk.Epoch{}}
 }
 
@@ -123,13 +124,13 @@ func (l *lane) forget(s sdk.Stream) {
 	delete(l.states, pgstore.Claim{Stream: s})
 }
 
-// maxStates is how many streams a connection remembers between transactions.
+// maxStates is how many streams a session's connections together remember between transactions.
 const maxStates = 8192
 
 // limitStates forgets all streams once there are too many. Nobody tells a sink which
 // have ended; the others are claimed again.
 func (l *lane) limitStates() {
-	if len(l.states) > maxStates {
+	if len(l.states) > maxStates/int(l.w.lanes.Load()) {
 		clear(l.states)
 		clear(l.epochs)
 	}

@@ -3,6 +3,7 @@ package sink
 import (
 	"context"
 	"fmt"
+	"sync/atomic"
 
 	"github.com/twg-io/twg/plugins/postgres/copyrow"
 	"github.com/twg-io/twg/plugins/postgres/pgstore"
@@ -15,6 +16,7 @@ type writer struct {
 	*sinkkit.Batcher
 	token [16]byte // the session, at the server
 	loan  *loan    // of the first lane
+	lanes atomic.Int32
 }
 
 func newWriter(ctx context.Context, cfg *config, ses sdk.Session) (*writer, error) {
