@@ -36,6 +36,8 @@ type run struct {
 	from   int64
 	next   int64
 	over   bool
+	// crossing: it was lost, and a batch may have been on its way.
+	crossing bool
 }
 
 func newEvents() *events {
@@ -91,6 +93,8 @@ func (e *events) span(s sdk.Span, spans map[sdk.Stream]sdk.Span) {
 		e.breach("[%d,%d) of %s came where the run is at %d", s.From, s.Next, s.Stream, r.next)
 	case s.Next < s.From || s.Next == s.From && r.from != s.From:
 		e.breach("[%d,%d) of %s is no span", s.From, s.Next, s.Stream)
+	case r.crossing:
+		r.crossing = false
 	case r.over:
 		e.breach("[%d,%d) of %s came under run %d, which had been dropped", s.From, s.Next, s.Stream, s.Run)
 	}
@@ -185,7 +189,7 @@ func (e *events) Lost(runs []uint64) {
 	e.set(func() {
 		for _, id := range runs {
 			if r := e.runs[id]; r != nil {
-				r.over = true
+				r.over, r.crossing = true, true
 			}
 		}
 	})

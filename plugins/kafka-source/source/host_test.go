@@ -84,6 +84,7 @@ type hostRun struct {
 	from, next       int64
 	cursorFrom       int64
 	over             bool
+	crossing         bool // it was lost, and a batch may have been on its way
 }
 
 // runNumbers are never used again, in any host of the test binary.
@@ -311,6 +312,8 @@ func (h *host) takeSpan(s sdk.Span) {
 	case r == nil || r.stream != s.Stream:
 		h.broken("span %v of a run that was not started", s)
 		return
+	case r.crossing:
+		r.crossing = false
 	case r.over:
 		h.broken("span %v after the run was dropped", s)
 	case s.From != r.next || s.Next < s.From:
@@ -417,7 +420,7 @@ func (h *host) Lost(runs []uint64) {
 		if r := h.runs[id]; r == nil {
 			h.broken("run %d was lost but not started", id)
 		} else {
-			r.over = true
+			r.over, r.crossing = true, true
 		}
 	}
 	h.lost = append(h.lost, runs...)
