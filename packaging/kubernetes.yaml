@@ -32,14 +32,24 @@ spec:
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
           resources:
+            requests: {cpu: 500m} # without it, twg gets the least share of a busy node
             limits: {memory: 3Gi} # at least what "twg plan" prints
-          # Asked from inside: on any address but loopback, twg demands a token.
+          # Asked from inside, since httpGet cannot take a token from a secret. Without
+          # "-Y off", wget would ask http_proxy, whatever no_proxy says.
           livenessProbe:
-            exec: {command: [wget, -q, -O, "-", "http://127.0.0.1:9464/live"]}
+            exec:
+              command:
+                - sh
+                - -c
+                - 'exec wget -qO- -Y off --header "Authorization: Bearer $TWG_ADMIN_TOKEN" http://127.0.0.1:9464/live'
             initialDelaySeconds: 15
             timeoutSeconds: 5
           readinessProbe:
-            exec: {command: [wget, -q, -O, "-", "http://127.0.0.1:9464/ready"]}
+            exec:
+              command:
+                - sh
+                - -c
+                - 'exec wget -qO- -Y off --header "Authorization: Bearer $TWG_ADMIN_TOKEN" http://127.0.0.1:9464/ready'
             timeoutSeconds: 5
           volumeMounts:
             - {name: pipeline, mountPath: /etc/twg, readOnly: true}

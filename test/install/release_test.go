@@ -24,6 +24,7 @@ func TestRelease(t *testing.T) {
 	t.Run("archive", func(t *testing.T) { archiveIsComplete(t, tree) })
 	t.Run("main job", func(t *testing.T) { mainJob(t, tree) })
 	t.Run("crash", func(t *testing.T) { crashIsRestarted(t, tree) })
+	t.Run("probes", func(t *testing.T) { probesPass(t, tree) })
 	t.Run("package", func(t *testing.T) { packageInstalls(t, deb) })
 }
 
