@@ -12,6 +12,7 @@ missing() {
   echo '#include <stdlib.h>' | $(go env CC) -E - >/dev/null 2>&1 || echo gcc libc6-dev
   java_is_new || newest_jre
   command -v systemd-analyze >/dev/null || echo systemd # lints the unit
+  command -v wget >/dev/null || echo wget # runs the probes of kubernetes.yaml
   command -v mvn >/dev/null || echo maven
   command -v initdb >/dev/null || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || echo postgresql
   command -v pgbouncer >/dev/null || [ -x /usr/sbin/pgbouncer ] || echo pgbouncer
