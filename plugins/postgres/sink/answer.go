@@ -1,6 +1,7 @@
 package sink
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/twg-io/twg/internal/faultpoint"
@@ -20,6 +21,15 @@ func (l *lane) answer(t *tx, kind sdk.OutcomeKind, reason string) {
 		}
 		return o
 	})
+}
+
+// giveBack answers the jobs that err gives up. Any other error stays one.
+func (l *lane) giveBack(err error) error {
+	if g, ok := errors.AsType[*givenUp](err); ok {
+		l.answer(&tx{jobs: g.jobs}, sdk.Retryable, g.reason)
+		return nil
+	}
+	return err
 }
 
 // reject names the rows of a span that were refused.

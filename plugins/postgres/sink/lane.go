@@ -43,7 +43,7 @@ func (l *lane) run(ctx context.Context, q *sinkkit.Queue) error {
 	defer l.discard()
 	write, portions := l.writer(), portions{timeout: l.cfg.set.StatementTimeout}
 	err := q.Drain(ctx, func(ctx context.Context, jobs []*sinkkit.Job) error {
-		return l.loan.write(ctx, func() error { return portions.write(ctx, jobs, write) })
+		return l.loan.write(ctx, func() error { return l.giveBack(portions.write(ctx, jobs, write)) })
 	})
 	if l.loan.end(); err != nil {
 		return l.whyEnded(ctx, err)

@@ -24,6 +24,15 @@ type tooMany []*sinkkit.Job
 
 func (tooMany) Error() string { return "the transaction is to be divided" }
 
+// givenUp returns jobs that go back to the host. The portions behind them follow, instead of
+// waiting for the same lock one by one.
+type givenUp struct {
+	jobs   []*sinkkit.Job
+	reason string
+}
+
+func (g *givenUp) Error() string { return g.reason }
+
 // divisible reports whether fewer jobs at a time may succeed where these have failed.
 func divisible(jobs []*sinkkit.Job, err error) bool {
 	return len(jobs) > 1 && verdict.Code(err) == queryCanceled
@@ -38,7 +47,11 @@ func (p *portions) write(ctx context.Context, jobs []*sinkkit.Job, write func(co
 			p.halve(len(left))
 			jobs = slices.Concat([]*sinkkit.Job(left), jobs[n:])
 			continue
-		} else if err != nil {
+		}
+		if g, ok := errors.AsType[*givenUp](err); ok {
+			g.jobs = slices.Concat(g.jobs, jobs[n:])
+		}
+		if err != nil {
 			return err
 		}
 		p.grow(n, time.Since(began))

@@ -26,13 +26,13 @@ func timeForThreeRows(table string) string {
 		create trigger f before insert on ` + table + ` for each row execute function f()`
 }
 
-func (s *session) wantEightDurable(batch func(position int64) *sdk.Batch) {
+func (s *session) wantEight(kind sdk.OutcomeKind, batch func(position int64) *sdk.Batch) {
 	var sent []uint64
 	for position := range int64(8) {
 		sent = append(sent, s.send(batch(position)))
 	}
 	for _, seq := range sent {
-		if o := s.answer(seq, 1)[0]; o.Kind != sdk.Durable {
+		if o := s.answer(seq, 1)[0]; o.Kind != kind {
 			s.t.Fatalf("batch %d: %+v", seq, o)
 		}
 	}
@@ -45,7 +45,7 @@ func TestATransactionThatTimesOutIsDivided(t *testing.T) {
 	s := r.sink()
 	e := r.acquire(s, "one", streamA)[0]
 	r.exec(timeForThreeRows("raw"))
-	r.open(s).wantEightDurable(func(p int64) *sdk.Batch { return span(t, e, p, p+1) })
+	r.open(s).wantEight(sdk.Durable, func(p int64) *sdk.Batch { return span(t, e, p, p+1) })
 	if rows, got := r.rows(), r.held(s, streamA); rows != 8 || got != held(0, 8) {
 		t.Errorf("%d rows, and %s held", rows, got)
 	}
@@ -62,8 +62,18 @@ func TestATypedTransactionThatTimesOutIsDivided(t *testing.T) {
 	r.set = eightAtOnce
 	h := r.start(streamA)
 	r.query(timeForThreeRows("$T"))
-	h.wantEightDurable(func(p int64) *sdk.Batch { return h.batch(p, put(int(p), 1)) })
+	h.wantEight(sdk.Durable, func(p int64) *sdk.Batch { return h.batch(p, put(int(p), 1)) })
 	r.want("select count(*) from $T", "8")
+}
+
+func TestBatchesThatAllTimeOutGoBackTogether(t *testing.T) {
+	r := newTypedRig(t, "upsert")
+	r.set = eightAtOnce
+	h := r.start(streamA)
+	r.query(`create sequence attempts; create function f() returns trigger language plpgsql as $$ begin perform nextval('attempts'); raise query_canceled; end $$;
+		create trigger f before insert on $T for each row execute function f()`)
+	h.wantEight(sdk.Retryable, func(p int64) *sdk.Batch { return h.batch(p, put(int(p), 1)) })
+	r.want(fmt.Sprint("select count(*) from attempts where last_value between 4 and ", tries), "1") // 8, 4, 2, then 1
 }
 
 func TestPortionsFollowTheSpeedOfTheLink(t *testing.T) {

@@ -58,11 +58,11 @@ func advise(err error) error {
 
 // again is how a transaction that failed is begun anew.
 type again struct {
-	staged bool
-	reason string
+	staged, divided bool
+	reason          string
 }
 
-// judge rolls back and says what is next. An error other than tooMany ends the session.
+// judge rolls back and says what is next. An error ends the session.
 func (l *lane) judge(ctx context.Context, t *tx, err error) (again, error) {
 	stale := errors.Is(err, pgstore.ErrFenced) || errors.Is(err, pgstore.ErrMoved)
 	if !stale && endsSession(t, err) {
@@ -76,7 +76,7 @@ func (l *lane) judge(ctx context.Context, t *tx, err error) (again, error) {
 			return again{}, misfit
 		}
 	}
-	next := again{reason: verdict.Reason(err)}
+	next := again{reason: verdict.Reason(err), divided: divisible(t.jobs, err)}
 	switch verdict.Of(err) {
 	case verdict.Exists:
 		l.staged, next.staged = stageAfter, true
@@ -86,9 +86,6 @@ func (l *lane) judge(ctx context.Context, t *tx, err error) (again, error) {
 		if err := l.trouble.Wait(advise(err)); sdk.KindOf(err) == sdk.KindFatal {
 			return again{}, err
 		}
-	}
-	if divisible(t.jobs, err) {
-		return again{}, tooMany(t.jobs)
 	}
 	return next, nil
 }

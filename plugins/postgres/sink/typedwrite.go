@@ -122,12 +122,11 @@ func (l *typedLane) backOff(t *typedTx, cause error) ([]*sinkkit.Job, error) {
 			return nil, err
 		}
 	}
-	if divisible(t.jobs, cause) {
+	switch l.failures++; {
+	case divisible(t.jobs, cause):
 		return nil, tooMany(t.jobs)
-	}
-	if l.failures++; l.failures >= tries {
-		l.answer(&t.tx, sdk.Retryable, verdict.Reason(cause))
-		return nil, nil
+	case l.failures >= tries:
+		return nil, &givenUp{t.jobs, verdict.Reason(cause)}
 	}
 	return t.jobs, nil
 }

@@ -19,7 +19,7 @@ const (
 
 // write writes jobs in one transaction, and answers them. An error ends the
 // session: what became of the transaction is then found out by the next one,
-// which ends this one's backends and reads the coverage. Only tooMany does not.
+// which ends this one's backends and reads the coverage. Only tooMany and givenUp do not.
 func (l *lane) write(ctx context.Context, jobs []*sinkkit.Job) error {
 	l.pause(ctx)
 	defer l.cfg.dial.Watch(ctx, l.db.conn)()
@@ -44,9 +44,10 @@ func (l *lane) write(ctx context.Context, jobs []*sinkkit.Job) error {
 		if err != nil {
 			return err
 		}
-		if l.failures++; l.failures >= tries && (staged || !again.staged) {
-			l.answer(t, sdk.Retryable, again.reason)
-			return nil
+		if l.failures++; again.divided {
+			return tooMany(t.jobs)
+		} else if l.failures >= tries && (staged || !again.staged) {
+			return &givenUp{t.jobs, again.reason}
 		}
 		staged = staged || again.staged
 		l.pause(ctx)
