@@ -7,6 +7,8 @@ import "strconv"
 // It serves one connection.
 type Syslog struct {
 	Most int
+	// Stateless reads a record the same wherever a connection begins, as resume needs it.
+	Stateless bool
 	// uncounted: a message came as a line. Such a peer passes on the line breaks within
 	// its messages, and what follows one may begin with a number.
 	uncounted bool
@@ -17,7 +19,7 @@ const countDigits = 10
 
 // Next implements Decoder.
 func (s *Syslog) Next(b []byte) ([]byte, int, error) {
-	s.uncounted = s.uncounted || beginsMessage(b)
+	s.uncounted = s.uncounted || !s.Stateless && beginsMessage(b)
 	from, undecided := behindCount(b)
 	switch {
 	case undecided:

@@ -61,7 +61,7 @@ func open(set *Settings, log *slog.Logger, ev sdk.Events) (*reader, error) {
 func decoderOf(set *Settings) framing.Decoder {
 	switch set.Framing {
 	case "syslog":
-		return &framing.Syslog{Most: int(set.MaxFrameBytes)}
+		return &framing.Syslog{Most: int(set.MaxFrameBytes), Stateless: set.Resume}
 	case "length":
 		return framing.Length{Most: int(set.MaxFrameBytes)}
 	}

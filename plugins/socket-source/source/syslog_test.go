@@ -21,6 +21,16 @@ func TestALaterLineOfAMessageMayBeginWithANumber(t *testing.T) {
 	sendFramed(t, "syslog", "<1>a\n404 not found\n20260131 <html>\n<2>b\n").await("<1>a", "404 not found", "20260131 <html>", "<2>b")
 }
 
+// A number must mean the same record, whichever one a connection begins with.
+func TestWithResumeACountIsOneWhateverCameBefore(t *testing.T) {
+	d := decoderOf(&Settings{Framing: "syslog", Resume: true, MaxFrameBytes: 100})
+	for _, c := range []struct{ sent, want string }{{"<1>a\n", "<1>a"}, {"2 {}", "{}"}} {
+		if got, _, err := d.Next([]byte(c.sent)); string(got) != c.want || err != nil {
+			t.Errorf("%q: got %q (%v), want %q", c.sent, got, err, c.want)
+		}
+	}
+}
+
 func TestEachSyslogPeerHasItsOwnFraming(t *testing.T) {
 	address := freeAddress(t)
 	h := newHost(t).open(`"listen":%q,"framing":"syslog"`, address)
