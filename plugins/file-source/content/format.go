@@ -77,7 +77,7 @@ func suffixByMagic(begin string) string {
 		return ".zst"
 	case strings.HasPrefix(begin, lz4Magic), strings.HasPrefix(begin, legacyLZ4Magic):
 		return ".lz4"
-	case len(begin) >= 10 && begin[:3] == "BZh" && begin[4:10] == "1AY&SY":
+	case len(begin) >= 10 && begin[:3] == "BZh" && (begin[4:10] == "1AY&SY" || begin[4:10] == "\x17rE8P\x90"): // a block, or the end
 		return ".bz2"
 	case strings.HasPrefix(begin, xzMagic):
 		return ".xz"

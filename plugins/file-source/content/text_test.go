@@ -48,3 +48,11 @@ func TestTextIsNothingElse(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEmptyArchiveIsEmptyText(t *testing.T) {
+	for _, suffix := range []string{".gz", ".bz2", ".xz", ".lz4"} {
+		if got, err := textOf(pack(t, suffix, nil)); got != "" || err != nil {
+			t.Errorf("%s: %q, %v", suffix, got, err)
+		}
+	}
+}
