@@ -79,10 +79,10 @@ func (c *refusedFlags) sinksOf(f *storeFile) (out []refusedStore, _ error) {
 			switch {
 			case !c.chooses(p.Pipeline, s.Sink):
 			case s.plugin.caps.RefusedIn != "":
-				unreadable = append(unreadable, fmt.Errorf("sink %q cannot read its refused records back; query %s", s.Name, s.plugin.caps.RefusedIn))
+				unreadable = append(unreadable, fmt.Errorf("pipeline %q: sink %q cannot read its refused records back; query %s", p.Name, s.Name, s.plugin.caps.RefusedIn))
 			case !listsRefused(s):
 			case f.launcher.check(s.plugin) != nil:
-				unreadable = append(unreadable, fmt.Errorf("sink %q: %w", s.Name, f.launcher.check(s.plugin)))
+				unreadable = append(unreadable, fmt.Errorf("pipeline %q: sink %q: %w", p.Name, s.Name, f.launcher.check(s.plugin)))
 			default:
 				out = append(out, refusedStore{f, p, s})
 			}

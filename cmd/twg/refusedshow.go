@@ -20,20 +20,19 @@ type refusedShowCmd struct {
 	Record string `arg:"" help:"TOPIC/PARTITION@POSITION as twg refused list has it, or the record's id."`
 }
 
-var recordPlace = regexp.MustCompile(`^(.*)/(\d+@\d+)$`)
+var recordPlace = regexp.MustCompile(`(?s)^(.*)/\d+@\d+$`)
 
 // Run shows the record once for each sink that keeps it.
 func (c *refusedShowCmd) Run(ctx context.Context, a *app) error {
 	a.offline = true
-	filter, at, found := refusedFilter{ID: c.Record}, "", false
-	if m := recordPlace.FindStringSubmatch(c.Record); m != nil {
-		filter, at = refusedFilter{Topic: m[1]}, m[2]
-	} else if _, err := parseRecordID(c.Record); err != nil {
-		return usageError("%q names no record: write TOPIC/PARTITION@POSITION as twg refused list does, or its id", c.Record)
+	filter, err := c.filter()
+	if err != nil {
+		return err
 	}
-	_, err := c.eachSink(ctx, a, filter, func(k refusedStore, q sdk.RefusedQuery) error {
+	found := false
+	_, err = c.eachSink(ctx, a, filter, func(k refusedStore, q sdk.RefusedQuery) error {
 		return k.list(ctx, q, func(r *sdk.RefusedRecord) error {
-			if at != "" && at != fmt.Sprintf("%d@%d", r.Stream.Partition, r.Record.Position) {
+			if filter.ID == "" && !c.names(r) {
 				return nil
 			}
 			found = true
@@ -44,6 +43,25 @@ func (c *refusedShowCmd) Run(ctx context.Context, a *app) error {
 		return fmt.Errorf("%s is not among the refused records; a retry may have made a row of it", c.Record)
 	}
 	return err
+}
+
+// filter is as much of the choice as a sink can make.
+func (c *refusedShowCmd) filter() (refusedFilter, error) {
+	if m := recordPlace.FindStringSubmatch(c.Record); m != nil && strings.Contains(m[1], `\`) {
+		return refusedFilter{}, nil // it may be an escape, which the sink's name lacks
+	} else if m != nil {
+		return refusedFilter{Topic: m[1]}, nil
+	}
+	if _, err := parseRecordID(c.Record); err != nil {
+		return refusedFilter{}, usageError("%q names no record: write TOPIC/PARTITION@POSITION as twg refused list does, or its id", c.Record)
+	}
+	return refusedFilter{ID: c.Record}, nil
+}
+
+// names accepts a record's place as it is, or as twg prints it.
+func (c *refusedShowCmd) names(r *sdk.RefusedRecord) bool {
+	place := fmt.Sprintf("%s/%d@%d", r.Stream.Topic, r.Stream.Partition, r.Record.Position)
+	return c.Record == place || c.Record == preview.Printable(place)
 }
 
 func (c *refusedShowCmd) write(k refusedStore, r *sdk.RefusedRecord) error {

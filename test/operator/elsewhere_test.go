@@ -102,8 +102,38 @@ func TestALakeThatHasNotRunHidesNoRefusedRecord(t *testing.T) {
 	w.sh("twg refused list p.hcl", 3, "old does not exist")
 	w.sh(catchUp, 0)
 	typedLakes(w, "", "old", "new")
-	w.sh("twg refused list p.hcl && test ! -e new", 0, "old.log/0@0", "left out", "new does not exist")
+	w.sh("twg refused list p.hcl && test ! -e new", 0, "old.log/0@0", `left out: pipeline "new"`, "new does not exist")
 }
+
+func TestASinkThatIsLeftOutShowsNoSecret(t *testing.T) {
+	w := newWorld(t, from(logFile, lake))
+	typedLakes(w, "", "a")
+	w.append("a.log", order(1, -1)+"\n")
+	w.sh(catchUp, 0)
+	w.append("p.hcl", deltaPipeline)
+	w.sh("SECRET=hunter2 twg refused list p.hcl 2>said && cat said && ! grep hunter2 said", 0, `left out: pipeline "delta"`, "query table main.")
+}
+
+const deltaPipeline = `pipeline "delta" {
+  contract = "orders"
+  source "file-source" {
+    config {
+      cluster = "c"
+      path    = "delta.log"
+    }
+  }
+  sink "zerobus" "db" {
+    config {
+      endpoint      = "http://127.0.0.1:1"
+      workspace_url = "http://127.0.0.1:1"
+      client_id     = "twg"
+      client_secret = "unused"
+      table         = "main.shop.orders"
+      refused_table = "main.${env("SECRET")}.refused"
+    }
+  }
+}
+`
 
 func TestATrailThatHasHeldNothingHoldsUpNoRetry(t *testing.T) {
 	w := newWorld(t, from(logFile, lake))

@@ -32,3 +32,21 @@ func TestAFileNameCannotDriveTheTerminal(t *testing.T) {
 	sh("twg raw prune --below 2 --dry-run p.hcl", 0, shown)
 	sh("twg reset --stream '"+shown+"' --yes p.hcl", 0, shown+" begins anew")
 }
+
+func TestARefusedRecordIsShownByTheNameThatIsListed(t *testing.T) {
+	w := newWorld(t, from(logFile, lake))
+	typedLakes(w, "", "a")
+	shown := map[string]string{"a\u00a0.log": `a\u00a0.log`, "a\n.log": `a\n.log`, `a\x2d.log`: `a\x2d.log`}
+	for name := range shown {
+		w.append(name, order(len(name), -1)+"\n")
+	}
+	w.sh(catchUp, 0)
+	for name, shown := range shown {
+		w.sh("twg refused list p.hcl", 0, shown+"/0@0")
+		for _, typed := range []string{name, shown} {
+			if out := w.sh("twg refused show p.hcl '"+typed+"/0@0'", 0, order(len(name), -1)); strings.Count(out, "amount\":") != 1 {
+				t.Errorf("%q shows other records too:\n%s", typed, out)
+			}
+		}
+	}
+}

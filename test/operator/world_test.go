@@ -27,7 +27,7 @@ func TestMain(m *testing.M) {
 	if server, err = postgres.Start(context.Background(), postgres.Config{}); err != nil {
 		log.Fatal(err)
 	}
-	code := rig.Main(m, &bin, "cmd/twg", "plugins/kafka-source", "plugins/file-source", "plugins/socket-source", "plugins/parquet", "plugins/postgres", "examples/plugins/jsonl")
+	code := rig.Main(m, &bin, "cmd/twg", "plugins/kafka-source", "plugins/file-source", "plugins/socket-source", "plugins/parquet", "plugins/postgres", "plugins/zerobus", "examples/plugins/jsonl")
 	if err := server.Close(); err != nil {
 		log.Fatal(err)
 	}
