@@ -1,11 +1,15 @@
 package main
 
 import (
+	"context"
+	"log/slog"
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"github.com/twg-io/twg/host/config"
 	"github.com/twg-io/twg/host/lane"
 	"github.com/twg-io/twg/host/pipeline"
 	"github.com/twg-io/twg/host/recovery"
@@ -47,6 +51,22 @@ func TestAnUnchangedLineIsLoggedOnceAMinute(t *testing.T) {
 	if want := []int{0, 60, 70, 75, 135}; !slices.Equal(got, want) {
 		t.Errorf("logged at %v s, want %v", got, want)
 	}
+}
+
+func TestAnIdleHostLogsItsProgressOnceAMinuteAndAtItsEnd(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l, pipe := lookoutFor(pipeline.Config{Sink: &memory{}, SinkCaps: sdk.Capabilities{Durable: true}, Logger: slog.New(slog.DiscardHandler)})
+		var log strings.Builder
+		p := progress{screen: newScreen(&log), runs: []*pipelineRun{l.pipes[0].run}, secrets: &config.Secrets{}}
+		ctx, cancel := context.WithTimeout(t.Context(), 152*time.Second)
+		defer cancel()
+		done := make(chan error)
+		go func() { done <- pipe.Run(ctx) }()
+		p.run(ctx)
+		if err := <-done; err != nil || strings.Count(log.String(), "p: 5 records, 0 records/s") != 4 { // at 10, 70, 130 and 152 s
+			t.Errorf("%v\n%s", err, &log)
+		}
+	})
 }
 
 func TestProgressOfSecondaries(t *testing.T) {
