@@ -15,7 +15,7 @@ const (
 )
 
 // batchRequest encodes an EphemeralStreamRequest around records without copying them.
-func batchRequest(offset int64, isProto bool, records mem.Buffer) mem.BufferSlice {
+func batchRequest(offset int64, isProto bool, records mem.BufferSlice) mem.BufferSlice {
 	arm := protowire.Number(batchJSON)
 	if isProto {
 		arm = batchProto
@@ -23,7 +23,7 @@ func batchRequest(offset int64, isProto bool, records mem.Buffer) mem.BufferSlic
 	inner := protowire.AppendVarint(protowire.AppendTag(nil, batchOffset, protowire.VarintType), uint64(offset))
 	inner = appendPrefix(inner, arm, records.Len())
 	head := append(appendPrefix(nil, requestBatch, len(inner)+records.Len()), inner...)
-	return mem.BufferSlice{mem.SliceBuffer(head), records}
+	return append(mem.BufferSlice{mem.SliceBuffer(head)}, records...)
 }
 
 func appendPrefix(dst []byte, field protowire.Number, length int) []byte {

@@ -95,7 +95,7 @@ func (c *call) create(ctx context.Context) (err error) {
 }
 
 func (c *call) Send(offset int64, m *Message) error {
-	return c.rpc.SendMsg(batchRequest(offset, c.to.Descriptor != nil, m.buffer()))
+	return c.rpc.SendMsg(batchRequest(offset, c.to.Descriptor != nil, m.buffers()))
 }
 
 // Recv skips messages of kinds that it does not know.

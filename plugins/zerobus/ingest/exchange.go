@@ -28,6 +28,7 @@ type exchange struct {
 	phase       phase
 	phaseEnds   <-chan time.Time
 	sent, acked int64 // counts of messages
+	inherited   bool  // ackDue is an earlier connection's, so sending again does not put it off
 	outbox      chan *Message
 	events      chan Event
 	broken      chan error
@@ -89,7 +90,7 @@ func (x *exchange) step(ctx context.Context) error {
 	outbox, next := x.next()
 	select {
 	case outbox <- next:
-		next.lent.Add(1)
+		next.lent.Add(int32(next.loans()))
 		x.sent++ // before Send returns, since the acknowledgement may come first
 	case <-x.stream.queue.pushed:
 	case e := <-x.events:
@@ -102,7 +103,7 @@ func (x *exchange) step(ctx context.Context) error {
 		}
 		x.halfClose()
 	case <-x.ackTimer():
-		return x.stream.noAck()
+		return x.overdue()
 	case err := <-x.broken:
 		return err
 	case <-ctx.Done():
@@ -136,6 +137,18 @@ func (x *exchange) ackTimer() <-chan time.Time {
 		s.ackDue = time.Now().Add(s.opt.AckTimeout)
 	}
 	return time.After(time.Until(s.ackDue))
+}
+
+// overdue lets the time count from when the oldest message last moved. Over a slow link it
+// would otherwise be given up halfway, and begun again for ever.
+func (x *exchange) overdue() error {
+	s := x.stream
+	due := s.queue.at(0).movedAt().Add(s.opt.AckTimeout)
+	if x.inherited && x.acked == 0 || !time.Now().Before(due) {
+		return s.noAck()
+	}
+	s.ackDue = due
+	return nil
 }
 
 func (x *exchange) halfClose() {

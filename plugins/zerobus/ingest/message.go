@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync/atomic"
+	"time"
 
 	"google.golang.org/protobuf/encoding/protowire"
 
@@ -27,8 +28,9 @@ type Message struct {
 	tags  []int
 	// suspect says that it was unacknowledged when the service refused a record.
 	suspect bool
-	// lent counts the connections that may still read body.
-	lent atomic.Int32
+	// lent counts the loans that connections may still read, and returned is when the last came back.
+	lent     atomic.Int32
+	returned atomic.Pointer[time.Time]
 }
 
 // NewMessage returns an empty message with room for some bytes and records.

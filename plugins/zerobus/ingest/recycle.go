@@ -1,10 +1,6 @@
 package ingest
 
-import (
-	"sync"
-
-	"google.golang.org/grpc/mem"
-)
+import "sync"
 
 // Bodies from this size on are reused, in multiples of it.
 const bodyStep = 128 << 10
@@ -28,13 +24,3 @@ func (m *Message) recycle() {
 		bodies.Put(new(m.body))
 	}
 }
-
-// loan is the pool by which gRPC says that it is done with a message's body.
-type loan struct {
-	mem.NopBufferPool
-	of *Message
-}
-
-func (l loan) Put(*[]byte) { l.of.lent.Add(-1) }
-
-func (m *Message) buffer() mem.Buffer { return mem.NewBuffer(new(m.body), loan{of: m}) }

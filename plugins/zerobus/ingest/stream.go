@@ -41,7 +41,8 @@ type Stream struct {
 	connectedAt time.Time
 	failures    int
 	lastFailure error // nil after progress
-	// ackDue outlasts a close signal, so that a server cannot stall a stream by sending those.
+	// ackDue outlasts a close signal on a connection without progress, so that
+	// a server cannot stall a stream by sending those.
 	ackDue time.Time
 }
 
@@ -133,7 +134,7 @@ func (s *Stream) connect(ctx context.Context) (err error) {
 
 // serve uses the connection until it ends, and returns nil if another may follow.
 func (s *Stream) serve(ctx context.Context) error {
-	x := &exchange{stream: s}
+	x := &exchange{stream: s, inherited: !s.ackDue.IsZero()}
 	switch err := x.run(ctx); {
 	case errors.Is(err, ErrRefused) && x.unacked() > 0:
 		return s.narrow(ctx, x.unacked(), err)
@@ -141,6 +142,8 @@ func (s *Stream) serve(ctx context.Context) error {
 		return nil
 	case x.phase == sending || endsStream(err):
 		return s.spendRetry(err)
+	case x.acked > 0:
+		s.ackDue = time.Time{}
 	case !s.ackDue.IsZero() && !time.Now().Before(s.ackDue):
 		return s.spendRetry(s.noAck())
 	}

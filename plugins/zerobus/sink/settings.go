@@ -39,7 +39,7 @@ type settings struct {
 	FlightBytes    sdk.ByteSize  `twg:"max_inflight_bytes" default:"32MiB" validate:"min=1KiB,max=1GiB" doc:"unacknowledged bytes of one stream"`
 	FlightMessages int           `twg:"max_inflight_messages" default:"256" validate:"min=1,max=10000" doc:"unacknowledged messages of one stream"`
 	ConnectTimeout time.Duration `twg:"connect_timeout" default:"15s" validate:"min=100ms,max=10m" doc:"bounds one attempt to open a stream"`
-	AckTimeout     time.Duration `twg:"ack_timeout" default:"1m" validate:"min=100ms,max=1h" doc:"a connection is given up when nothing new was acknowledged for this long"`
+	AckTimeout     time.Duration `twg:"ack_timeout" default:"1m" validate:"min=100ms,max=1h" doc:"a connection is given up when for this long nothing new was acknowledged, nor more of the oldest message sent"`
 	Retries        int           `twg:"retries" default:"4" validate:"min=0,max=1000" doc:"attempts without progress before the session fails and the host opens another"`
 	CAFile         string        `twg:"ca_file" doc:"PEM file of authorities to trust instead of the system's"`
 	Proxy          string        `twg:"proxy,sensitive" doc:"URL of an HTTP proxy, instead of HTTPS_PROXY and NO_PROXY"`
