@@ -47,7 +47,7 @@ func New(r spec.Registry, via http.RoundTripper) (*Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", title(r), err)
 	}
-	client := &http.Client{Transport: retrying{via}, Timeout: requestTimeout, CheckRedirect: sameOrigin}
+	client := &http.Client{Transport: patient{retrying{via}}, CheckRedirect: sameOrigin}
 	options := []sr.ClientOpt{sr.URLs(r.URL), sr.HTTPClient(client), sr.UserAgent("twg"), sr.BearerToken(r.Token)}
 	if r.Username != "" {
 		options = append(options, sr.BasicAuth(r.Username, r.Password))

@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"context"
 	"errors"
 	"net/http"
 	"strconv"
@@ -11,12 +12,10 @@ import (
 )
 
 const (
-	// requestTimeout includes all attempts.
-	requestTimeout = 10 * time.Second
-	attempts       = 3
-	firstPause     = 200 * time.Millisecond
-	longestPause   = 4 * time.Second
-	maxRedirects   = 5
+	attempts     = 3
+	firstPause   = 200 * time.Millisecond
+	longestPause = 4 * time.Second
+	maxRedirects = 5
 )
 
 func network(r spec.Registry) (http.RoundTripper, error) {
@@ -72,7 +71,7 @@ func (r retrying) RoundTrip(req *http.Request) (*http.Response, error) {
 		select {
 		case <-time.After(pause(attempt, answer.Header)):
 		case <-req.Context().Done():
-			return nil, req.Context().Err()
+			return nil, context.Cause(req.Context())
 		}
 	}
 }
