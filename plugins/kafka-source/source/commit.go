@@ -91,7 +91,7 @@ func (r *reader) commitOnce(ctx context.Context, marks []sdk.Mark, pending []int
 	}
 	addMarks(req, list)
 	faultpoint.Hit("commit")
-	ctx, cancel := context.WithTimeout(ctx, commitTimeout)
+	ctx, cancel := r.slack.withTimeout(ctx, commitTimeout)
 	defer cancel()
 	resp, err := req.RequestWith(ctx, r.client)
 	if err != nil {

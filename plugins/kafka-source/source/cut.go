@@ -62,7 +62,7 @@ func (r *reader) cannotTellCuts(ctx context.Context, err error) bool {
 	if errors.Is(err, kerr.ClusterAuthorizationFailed) || errors.Is(err, kerr.UnsupportedVersion) {
 		return true
 	}
-	ctx, cancel := context.WithTimeout(ctx, metadataAttempt)
+	ctx, cancel := r.slack.withTimeout(ctx, metadataAttempt)
 	defer cancel()
 	resp, err := kmsg.NewPtrApiVersionsRequest().RequestWith(ctx, r.client)
 	return err == nil && resp.ErrorCode == 0 && !slices.ContainsFunc(resp.ApiKeys, func(k kmsg.ApiVersionsResponseApiKey) bool {

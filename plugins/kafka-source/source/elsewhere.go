@@ -114,7 +114,7 @@ func (r *reader) watchOthers(ctx context.Context) {
 // lookAtOthers compares what the group has committed of parts with where they
 // ended when this member first asked.
 func (r *reader) lookAtOthers(ctx context.Context, parts []incarnated) error {
-	ctx, cancel := context.WithTimeout(ctx, metadataAttempt)
+	ctx, cancel := r.slack.withTimeout(ctx, metadataAttempt)
 	defer cancel()
 	starts, err := r.bounds(ctx, parts)
 	if err != nil {

@@ -100,7 +100,7 @@ func (r *reader) emptyTail(ctx context.Context, x *run, end int64) bool {
 		r.table.retryLater(x, fetchBackoff)
 		return false
 	}
-	ctx, cancel := context.WithTimeout(ctx, metadataAttempt)
+	ctx, cancel := r.slack.withTimeout(ctx, metadataAttempt)
 	defer cancel()
 	if r.isLocal(ctx, x) && r.isCompacted(ctx, x.stream.Topic) && r.isPastNewest(ctx, x) {
 		return true

@@ -40,7 +40,7 @@ func (r *reader) measureLag(ctx context.Context) []sdk.Lag {
 	for _, s := range running {
 		at[partition{s.Stream.Topic, s.Stream.Partition}] = atLatest
 	}
-	asking, cancel := context.WithTimeout(ctx, 10*lagEvery)
+	asking, cancel := r.slack.withTimeout(ctx, 10*lagEvery)
 	defer cancel()
 	answers, err := listOffsets(asking, r.client, at)
 	if ctx.Err() != nil {

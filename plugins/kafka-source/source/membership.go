@@ -79,7 +79,7 @@ func memberHosts(g *kmsg.DescribeGroupsResponseGroup) string {
 }
 
 func (r *reader) describeGroup(ctx context.Context) (*kmsg.DescribeGroupsResponseGroup, error) {
-	ctx, cancel := context.WithTimeout(ctx, metadataAttempt)
+	ctx, cancel := r.slack.withTimeout(ctx, metadataAttempt)
 	defer cancel()
 	req := kmsg.NewPtrDescribeGroupsRequest()
 	req.Groups = []string{r.set.Group}

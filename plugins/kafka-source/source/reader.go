@@ -31,6 +31,7 @@ type reader struct {
 	large   *semaphore.Weighted // see fetchOnce
 	waits   waits
 	links   links
+	slack   slack
 	// expanding lets one landmark's batch be expanded at a time.
 	expanding sync.Mutex
 	// client is there once connected is set, which is before any stream is offered.

@@ -52,3 +52,13 @@ func TestAFetchMayTakeLongerThanTheClientAllows(t *testing.T) {
 	b.produce(&kgo.Record{Topic: "t", Value: noise})
 	newHost(t).open(b.settings("g", "t")).untilRows(1)
 }
+
+func TestMetadataMayTakeLongerThanAnAttempt(t *testing.T) {
+	t.Parallel()
+	slow := newDoor(t)
+	slow.Listener = narrow{slow.Listener, metadataAttempt * 11 / 10}
+	b := newBroker(t, behind(slow), kfake.SeedTopics(1, "t"), kfake.SeedTopics(1000, "other"))
+	set := b.settings("")
+	set.TopicPattern, set.Partitions = "t", []string{"0"}
+	newHost(t).open(set).toldLast(there("t"))
+}

@@ -73,7 +73,7 @@ func (r *reader) refreshNow(ctx context.Context) (missing map[string]error, err 
 
 func (r *reader) refreshMetadata(ctx context.Context, known map[string]string) {
 	reading := attempt{subject: subject{kind: "metadata"}, op: r.reaching()}
-	asking, cancel := context.WithTimeout(ctx, metadataAttempt)
+	asking, cancel := r.slack.withTimeout(ctx, metadataAttempt)
 	defer cancel()
 	missing, err := r.cluster.refresh(asking)
 	if err != nil {
