@@ -1,6 +1,7 @@
 package schemas
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -9,7 +10,9 @@ import (
 )
 
 const (
-	fetchTimeout  = 30 * time.Second
+	// askFor is how long a round begins further fetches. One that has begun may finish: over
+	// a slow link, a schema with many references would otherwise be begun again for ever.
+	askFor        = 30 * time.Second
 	fetchesAtOnce = 4
 )
 
@@ -21,11 +24,13 @@ func (l *Loaded) Fetch(ctx context.Context, pending error) error {
 	if len(wanted) == 0 {
 		return pending
 	}
-	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
-	defer cancel()
 	var g errgroup.Group
 	g.SetLimit(fetchesAtOnce)
+	began := time.Now()
 	for _, u := range wanted {
+		if time.Since(began) >= askFor {
+			return cmp.Or(g.Wait(), error(u))
+		}
 		g.Go(func() error { return u.in.fetch(ctx, u.id) })
 	}
 	return g.Wait()

@@ -71,9 +71,8 @@ func (c *catalog) numbered() (known []*issued) {
 }
 
 func (c *catalog) recheckSome(ctx context.Context, known []*issued) {
-	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
-	defer cancel()
-	for n := 0; n < min(len(known), rechecksAtOnce) && ctx.Err() == nil; n++ {
+	began := time.Now()
+	for n := 0; n < min(len(known), rechecksAtOnce) && time.Since(began) < askFor && ctx.Err() == nil; n++ {
 		c.recheck(ctx, known[c.rechecks.Add(1)%uint64(len(known))])
 	}
 }

@@ -1,6 +1,7 @@
 package schemas
 
 import (
+	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/twg-io/twg/host/contract"
 	"github.com/twg-io/twg/host/contract/spec"
@@ -33,11 +35,19 @@ type world struct {
 	fake      schemaregistry.Fake
 	other     schemaregistry.Fake // at otherRegistry
 	offline   bool
+	delay     time.Duration // of each answer
 	loaded    *Loaded
 	converter *contract.Converter
 }
 
 func (w *world) RoundTrip(r *http.Request) (*http.Response, error) {
+	if w.delay > 0 {
+		select {
+		case <-time.After(w.delay):
+		case <-r.Context().Done():
+			return nil, context.Cause(r.Context())
+		}
+	}
 	if strings.HasPrefix(r.URL.String(), otherRegistry.URL) {
 		return w.other.RoundTrip(r)
 	}
