@@ -59,6 +59,15 @@ func TestTypedRenamedTableTakesItsPositionsAlong(t *testing.T) {
 	})
 }
 
+// A hypertable of TimescaleDB is such a table.
+func TestTypedRenamedTableWhoseHeirsHaveTheRows(t *testing.T) {
+	inBothRoles(t, func(r *typedRig, _ ...sdk.Stream) {
+		r.query("create table chunk () inherits ($T); insert into chunk select * from only $T; truncate only $T")
+		r.rename("b")
+		r.refusesToStart("was renamed")
+	})
+}
+
 func TestTypedRenamedTableMayBeWrittenAgain(t *testing.T) {
 	inBothRoles(t, func(r *typedRig, gated ...sdk.Stream) {
 		r.rename("b")

@@ -24,9 +24,9 @@ const (
 	sightSQL = `with noted as (insert into {targets} as t values ($1, $2, txid_current() % 4294967296)
 			on conflict (target) do update set file = excluded.file where t.file::text <> t.xmin::text)
 		select target from {targets} where table_oid = $2 and file::text = xmin::text and target like '{"Table":%' order by 1`
-	// leavesSQL are the relations that have the rows of table $1.
-	leavesSQL   = `(select relid from pg_partition_tree($1::oid) where isleaf union select $1::oid) leaves`
-	strandedSQL = `select exists (select from ` + leavesSQL + ` where pg_relation_size(relid) > 0)
+	// treeSQL are the relations that have the rows of table $1. pg_partition_tree lacks a hypertable's chunks.
+	treeSQL     = `with recursive tree (relid) as (select $1::oid union select inhrelid from tree join pg_inherits on inhparent = relid) `
+	strandedSQL = treeSQL + `select exists (select from tree where pg_relation_size(relid) > 0)
 		and exists (select from {streams} s join {coverage} c on c.stream = s.id where target = $2 and $3 in ('', topic) and reason = '')
 		and not exists (select from {targets} where target = $4)`
 )
