@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -64,21 +63,6 @@ const signatureSQL = `encode(sha256(textsend(concat_ws(' ', c.oid, c.relpersiste
 		where refclassid = 'pg_class'::regclass and refobjid = c.oid and refobjsubid > 0 and classid = 'pg_constraint'::regclass),
 	(select array_agg((attname, atttypid, atttypmod, attcollation, attnotnull, atthasdef, attgenerated, attidentity) order by attnum)
 		from pg_attribute where attrelid = c.oid and attnum > 0)))), 'hex')`
-
-// unsafePartitionSQL finds an unlogged or foreign one. It does without pg_partition_tree, which would lock every partition.
-const unsafePartitionSQL = `exists (with recursive tree (id) as (select c.oid union all select inhrelid from tree join pg_inherits on inhparent = id)
-	select from tree where (select relpersistence <> 'p' or relkind = 'f' from pg_class where oid = id))`
-
-// walkEvery spares most transactions that check, whose cost grows with the partitions.
-const walkEvery = 5 * time.Second
-
-func (w *Writer) partitionsDue(t *target) bool {
-	due := t.rel.partitioned && time.Since(w.walked[t.name]) >= walkEvery
-	if due {
-		w.walked[t.name] = time.Now()
-	}
-	return due
-}
 
 // wordAltered is in the error of pinSQL, whatever the server's language.
 const wordAltered = "twg: table altered"

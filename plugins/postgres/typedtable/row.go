@@ -50,6 +50,9 @@ func (r row) record() record { return record{r.piece, r.values.FrameRow(r.i)} }
 func (r row) deletes() bool  { return r.values.Deletes(r.i) }
 func (r row) partial() bool  { return r.values.Partial(r.i) }
 
+// looksUp reports that r's statement searches for the stored row, instead of conflicting with it.
+func (r row) looksUp() bool { return r.deletes() || r.partial() }
+
 func (r row) keepsWhole(column int) bool {
 	return r.values.Unchanged(r.i, column) && (column < len(r.values.Columns)-1 || len(r.values.UnchangedFields(r.i)) == 0)
 }

@@ -100,6 +100,9 @@ func (w *Writer) begin(k *work, alone bool) {
 	w.pending = fmt.Sprintf("begin isolation level read committed; set local jit = off; select %s(%d, %d); ", lock, turnLock, crc32.ChecksumIEEE([]byte(w.cfg.Pattern.String()))>>1)
 	for _, t := range k.targets {
 		w.pending += t.rel.pinSQL(t.name, w.partitionsDue(t))
+		if t.rel.partitioned && slices.ContainsFunc(k.rowsOf(t), row.looksUp) {
+			w.pending += t.rel.pinDefaultsSQL()
+		}
 	}
 }
 
