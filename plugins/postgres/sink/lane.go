@@ -7,7 +7,6 @@ import (
 	"github.com/twg-io/twg/plugins/postgres/pgdial"
 	"github.com/twg-io/twg/plugins/postgres/pgstore"
 	"github.com/twg-io/twg/plugins/postgres/rawtable"
-	"github.com/twg-io/twg/plugins/postgres/trouble"
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/sinkkit"
 )
@@ -28,10 +27,10 @@ type lane struct {
 	staged int
 	// failures counts the transactions that failed since the last commit.
 	failures int
-	trouble  *trouble.Tracker
+	trouble  *writeTrouble
 }
 
-func newLane(w *writer, cfg *config, o *opened, t *trouble.Tracker) *lane {
+func newLane(w *writer, cfg *config, o *opened, t *writeTrouble) *lane {
 	w.lanes.Add(1)
 	return &lane{w: w, cfg: cfg, db: o, loan: newLoan(o), trouble: t, states: map[pgstore.Claim]*pgstore.State{}, epochs: map[sdk.Stream]sdk.Epoch{}}
 }
@@ -41,7 +40,7 @@ func (l *lane) discard() { pgdial.Discard(l.db.conn) }
 // run writes what comes until the queue is closed, ctx ends or something fails.
 func (l *lane) run(ctx context.Context, q *sinkkit.Queue) error {
 	defer l.discard()
-	write, portions := l.writer(), portions{timeout: l.cfg.set.StatementTimeout}
+	write, portions := l.writer(), &l.trouble.portions
 	err := q.Drain(ctx, func(ctx context.Context, jobs []*sinkkit.Job) error {
 		return l.loan.write(ctx, func() error { return l.giveBack(portions.write(ctx, jobs, write)) })
 	})

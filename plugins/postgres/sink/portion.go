@@ -9,11 +9,12 @@ import (
 	"time"
 
 	"github.com/twg-io/twg/plugins/postgres/verdict"
+	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/sinkkit"
 )
 
-// portions keeps transactions small enough for statement_timeout. Over a slow link, or with a slow
-// trigger, one of full size would be cancelled and repeated for ever.
+// portions keeps transactions small enough for the server's timeouts and its lock table. Over a slow link, with
+// a slow trigger or with rows for many partitions, one of full size would fail and be repeated for ever.
 type portions struct {
 	timeout time.Duration
 	most    int // jobs in a transaction; zero: all
@@ -35,7 +36,8 @@ func (g *givenUp) Error() string { return g.reason }
 
 // divisible reports whether fewer jobs at a time may succeed where these have failed.
 func divisible(jobs []*sinkkit.Job, err error) bool {
-	return len(jobs) > 1 && verdict.Code(err) == queryCanceled
+	code := verdict.Code(err)
+	return len(jobs) > 1 && (code == queryCanceled || code == outOfMemory)
 }
 
 // write passes jobs on in their order, a portion at a time.
@@ -47,6 +49,9 @@ func (p *portions) write(ctx context.Context, jobs []*sinkkit.Job, write func(co
 			p.halve(len(left))
 			jobs = slices.Concat([]*sinkkit.Job(left), jobs[n:])
 			continue
+		}
+		if verdict.Code(err) == transactionTimeout {
+			return p.outlasted(n, time.Since(began), err)
 		}
 		if g, ok := errors.AsType[*givenUp](err); ok {
 			g.jobs = slices.Concat(g.jobs, jobs[n:])
@@ -61,8 +66,16 @@ func (p *portions) write(ctx context.Context, jobs []*sinkkit.Job, write func(co
 }
 
 func (p *portions) halve(n int) {
-	p.most = n / 2
-	slog.Info("a statement was cancelled, as by statement_timeout; writing fewer batches at a time", "batches", p.most)
+	p.most = max(n/2, 1)
+	slog.Info("a transaction ran out of time, memory or locks; writing fewer batches at a time", "batches", p.most)
+}
+
+// outlasted learns the server's transaction_timeout for the next session, since that ends the
+// connection. The scope keeps the host from replacing the process.
+func (p *portions) outlasted(n int, took time.Duration, err error) error {
+	p.timeout = min(cmp.Or(p.timeout, took), took)
+	p.halve(n)
+	return &sdk.Error{Kind: sdk.KindRetryable, Scope: sdk.ScopeSpan, Err: err}
 }
 
 // grow doubles a portion that was full, if twice as much would still be well in time.

@@ -4,6 +4,7 @@ package sink
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -51,9 +52,63 @@ func TestATransactionThatTimesOutIsDivided(t *testing.T) {
 	}
 }
 
-func TestATimeoutComesWithAdvice(t *testing.T) {
-	if err := advise(&pgconn.PgError{Code: queryCanceled}); !strings.Contains(err.Error(), "raise the sink's statement_timeout") {
-		t.Error(err)
+func TestATransactionThatFillsTheLockTableIsDivided(t *testing.T) {
+	r := newTypedRig(t, "append")
+	r.set = eightAtOnce
+	h := r.start(streamA)
+	r.query(strings.Replace(timeForThreeRows("$T"), "query_canceled", "out_of_memory", 1))
+	h.wantEight(sdk.Durable, func(p int64) *sdk.Batch { return h.batch(p, put(int(p), 1)) })
+	r.want(counted, "8|8")
+}
+
+// The proxy stands for transaction_timeout, which older servers lack.
+func TestSessionsAfterATransactionTimeoutWriteLessAtATime(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, shared)
+	p := newProxy(t, shared.Addr())
+	r.dsn, r.set = p.dsn(r.dsn), eightAtOnce
+	s := r.sink()
+	e := r.acquire(s, "one", streamA)[0]
+	r.exec(timeForThreeRows("raw"))
+	p.set(func() { p.errorCode = "25P04" })
+	for range 2 { // of eight and of four
+		ses := r.open(s)
+		for at := range int64(8) {
+			ses.send(span(t, e, at, at+1))
+		}
+		if err, _ := errors.AsType[*sdk.Error](ses.failure()); err == nil || err.Kind != sdk.KindRetryable || err.Scope != sdk.ScopeSpan {
+			t.Fatalf("the host would not keep the process after %v", ses.failure())
+		}
+	}
+	ses := r.open(s)
+	for at := range int64(8) {
+		ses.send(span(t, e, at, at+1))
+	}
+	eventually(t, "the first portion is written", func() bool { return r.rows() >= 2 })
+}
+
+func TestPortionsStayBelowATransactionTimeout(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := portions{timeout: time.Hour}
+		_ = p.write(t.Context(), make([]*sinkkit.Job, 8), func(context.Context, []*sinkkit.Job) error {
+			<-time.After(time.Minute)
+			return &pgconn.PgError{Code: "25P04"}
+		})
+		if got := attempts(t, &p, 10*time.Second); got != "[4 4]" {
+			t.Error(got)
+		}
+	})
+}
+
+func TestALimitOfTheServerComesWithAdvice(t *testing.T) {
+	for want, cause := range map[string]*pgconn.PgError{
+		"raise the sink's statement_timeout": {Code: queryCanceled},
+		"raise transaction_timeout":          {Code: "25P04"},
+		"raise the server's max_locks":       {Code: "53200", Hint: `You might need to increase "max_locks_per_transaction".`},
+	} {
+		if err := advise(cause); !strings.Contains(err.Error(), want) {
+			t.Error(err)
+		}
 	}
 }
 

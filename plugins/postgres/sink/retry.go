@@ -4,10 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"time"
-
-	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/twg-io/twg/plugins/postgres/pgstore"
 	"github.com/twg-io/twg/plugins/postgres/trouble"
@@ -20,40 +17,31 @@ const (
 	insufficientPrivilege  = "42501"
 	internalError          = "XX000"
 	invalidColumnReference = "42P10"
+	outOfMemory            = "53200"
 	queryCanceled          = "57014"
+	transactionTimeout     = "25P04"
 	undefinedTable         = "42P01"
 )
 
 // troubles outlive sessions, so that opening a new one does not renew patience.
 type troubles struct {
 	prepare *trouble.Tracker
-	tables  *trouble.Tracker   // typed ones
-	write   []*trouble.Tracker // one for each connection
+	tables  *trouble.Tracker // typed ones
+	write   []*writeTrouble  // one for each connection
+}
+
+// writeTrouble is what a lane hands down to the next session's.
+type writeTrouble struct {
+	*trouble.Tracker
+	portions portions
 }
 
 func newTroubles(set Settings) troubles {
 	t := troubles{prepare: trouble.New("prepare", set.RefusalPatience), tables: trouble.New("tables", set.RefusalPatience)}
 	for i := range set.mostConnections() {
-		t.write = append(t.write, trouble.New(fmt.Sprint("write ", i), set.RefusalPatience))
+		t.write = append(t.write, &writeTrouble{trouble.New(fmt.Sprint("write ", i), set.RefusalPatience), portions{timeout: set.StatementTimeout}})
 	}
 	return t
-}
-
-// advise adds what to do where the server's message does not say it.
-func advise(err error) error {
-	if verdict.Code(err) == insufficientPrivilege && sdk.KindOf(err) != sdk.KindFatal {
-		return fmt.Errorf(`%w; grant what docs/plugins/postgres.md lists under "Privileges"`, err)
-	}
-	if pg, ok := errors.AsType[*pgconn.PgError](err); ok && pg.Code == invalidColumnReference && pg.Detail != "" && sdk.KindOf(err) != sdk.KindFatal {
-		return fmt.Errorf("%w: %s", err, pg.Detail) // only that tells of a publication which forbids updates
-	}
-	if verdict.Code(err) == queryCanceled {
-		return fmt.Errorf("%w; if locks, triggers or a slow link make that the rule, raise the sink's statement_timeout", err)
-	}
-	if errors.Is(err, net.ErrClosed) {
-		return fmt.Errorf("%w; the other side has ended it, or has failed over: see the server's log, idle_session_timeout, and any pooler or firewall", err)
-	}
-	return err
 }
 
 // again is how a transaction that failed is begun anew.
