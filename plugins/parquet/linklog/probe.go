@@ -6,30 +6,33 @@ import (
 	"io/fs"
 	"syscall"
 
+	"github.com/twg-io/twg/plugins/parquet/disk"
 	"github.com/twg-io/twg/sdk"
 )
 
-// probe tries out, with an empty file, what a commit needs of the file system.
-// That also changes the directory, so that the fsync that follows cannot take an
+// Probe tries out, with an empty file, what a commit needs of the file system.
+// That also changes the directory, so that an fsync that follows cannot take an
 // earlier one's failure for done.
-func (l *Log[C]) probe() error {
-	t, err := l.Temp()
+func Probe(dir disk.Dir) error { return (&temps{dir: dir, writer: newWriterName()}).probe() }
+
+func (t *temps) probe() error {
+	file, err := t.Temp()
 	if errors.Is(err, errors.ErrUnsupported) {
 		return unsuitable("file locks (flock)", err)
 	}
 	if err != nil {
 		return err
 	}
-	return errors.Join(l.probeLink(t), t.Discard())
+	return errors.Join(t.probeLink(file), file.Discard())
 }
 
-func (l *Log[C]) probeLink(t *Temp) error {
-	second := l.nextName()
-	err := l.dir.Link(t.name, second)
+func (t *temps) probeLink(file *Temp) error {
+	second := t.nextName()
+	err := t.dir.Link(file.name, second)
 	if errors.Is(err, errors.ErrUnsupported) || errors.Is(err, syscall.EPERM) || errors.Is(err, syscall.EMLINK) || errors.Is(err, syscall.EXDEV) {
 		return unsuitable("hard links", err)
 	}
-	removed := l.dir.Remove(second) // if that works so did the link, whatever it said
+	removed := t.dir.Remove(second) // if that works so did the link, whatever it said
 	if !errors.Is(removed, fs.ErrNotExist) {
 		return removed
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"os"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"github.com/twg-io/twg/plugins/parquet/disk"
+	"github.com/twg-io/twg/plugins/parquet/linklog"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -156,12 +158,14 @@ func TestUnsuitableFileSystemIsRefusedAtOnce(t *testing.T) {
 		{"link", syscall.ENOSPC, sdk.KindRetryable, "free some space"},
 		{"link", syscall.EIO, sdk.KindRetryable, "mounted object store"}, // rclone
 	} {
-		m := disk.NewMem()
-		failing(m, c.op, c.code)
-		_, err := newSink(t, m, "").Open(t.Context(), sdk.Session{})
-		left, _ := m.Dir().List()
-		if sdk.KindOf(err) != c.kind || !strings.Contains(err.Error(), c.says) || len(left) > 0 {
-			t.Errorf("%+v: %v; left %q", c, err, left)
+		for _, mode := range []string{"", appending} {
+			m := disk.NewMem()
+			failing(m, c.op, c.code)
+			_, err := newSink(t, m, mode).Open(t.Context(), sdk.Session{})
+			left, _ := m.Dir().List()
+			if sdk.KindOf(err) != c.kind || !strings.Contains(err.Error(), c.says) || slices.ContainsFunc(left, linklog.IsTemp) {
+				t.Errorf("%+v%s: %v; left %q", c, mode, err, left)
+			}
 		}
 	}
 }

@@ -75,6 +75,9 @@ func claim(root disk.Dir) error {
 	case raw:
 		return errRaw
 	}
+	if err := linklog.Probe(root); err != nil {
+		return err
+	}
 	if err := writeHeader(tableIn(root), footer.Table{}, (*linklog.Temp).Link); !errors.Is(err, fs.ErrExist) {
 		return err
 	}
