@@ -23,7 +23,11 @@ func (t *temps) probe() error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(t.probeLink(file), file.Discard())
+	name := file.name
+	if err = errors.Join(t.probeLink(file), file.Discard()); err != nil {
+		_ = t.dir.Remove(name) // a mounted object store may have stored it at the close
+	}
+	return err
 }
 
 func (t *temps) probeLink(file *Temp) error {
