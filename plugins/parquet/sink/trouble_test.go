@@ -77,7 +77,7 @@ func minutesUntilFatal(t *testing.T, code error, try func() error) int {
 func TestEveryErrorCode(t *testing.T) {
 	for want, codes := range map[int][]syscall.Errno{
 		never: {syscall.ENOSPC, syscall.EDQUOT, syscall.EMFILE, syscall.ENFILE, syscall.ENOMEM, syscall.ENOLCK},
-		15:    {syscall.EIO, syscall.ESTALE, syscall.ETIMEDOUT, syscall.ENOTCONN, syscall.EAGAIN, syscall.EBUSY, syscall.EINTR},
+		15:    {syscall.EIO, syscall.ESTALE, syscall.ETIMEDOUT, syscall.ENOTCONN, syscall.ECONNABORTED, syscall.EAGAIN, syscall.EBUSY, syscall.EINTR},
 		5:     {syscall.EACCES, syscall.EPERM, syscall.EROFS, syscall.ENOENT, syscall.ENOTDIR, syscall.ENXIO},
 		0:     {syscall.EFBIG, syscall.ENAMETOOLONG, syscall.ELOOP, syscall.ENOTSUP, syscall.ENOSYS, syscall.EINVAL},
 	} {

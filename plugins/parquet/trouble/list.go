@@ -20,7 +20,7 @@ type rule struct {
 var rules = []rule{
 	{[]syscall.Errno{syscall.ENOSPC, syscall.EDQUOT}, forever, "free some space or raise the quota"},
 	{[]syscall.Errno{syscall.EMFILE, syscall.ENFILE, syscall.ENOMEM, syscall.ENOLCK}, forever, "raise the limit on open files, memory or locks"},
-	{[]syscall.Errno{syscall.EIO, syscall.ESTALE, syscall.ETIMEDOUT, syscall.ENOTCONN, syscall.EAGAIN, syscall.EBUSY, syscall.EINTR}, 15 * time.Minute, "check the disk or the mount"},
+	{[]syscall.Errno{syscall.EIO, syscall.ESTALE, syscall.ETIMEDOUT, syscall.ENOTCONN, syscall.ECONNABORTED, syscall.EAGAIN, syscall.EBUSY, syscall.EINTR}, 15 * time.Minute, "check the disk or the mount"},
 	{[]syscall.Errno{syscall.EACCES, syscall.EPERM}, 5 * time.Minute, "let twg's user read and write the directory; after a command under sudo, chown -R it"},
 	{[]syscall.Errno{syscall.EROFS}, 5 * time.Minute, "check the mount, and the kernel's log for disk errors; under systemd, create the directory and add it to the service's ReadWritePaths"},
 	{[]syscall.Errno{syscall.ENOENT, syscall.ENOTDIR}, 5 * time.Minute, "mount or restore the directory, or correct dir"},
