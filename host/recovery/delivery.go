@@ -96,15 +96,10 @@ func (d *delivery) sessionDied(ctx context.Context, err error) bool {
 	return d.ses != nil && d.ses.dead() && ctx.Err() == nil && sdk.KindOf(err) == sdk.KindRetryable
 }
 
-// minAnswerTime is the least time a secondary gets to answer after the window's
-// deadline. After that the lease is no longer renewed, or a hung sink would keep the
-// window from every other host.
-const minAnswerTime = time.Minute
-
 // replay reads the holes from raw, writes them, and waits for the answers.
 func (d *delivery) replay(ctx context.Context) error {
-	ctx, cancel := context.WithDeadlineCause(ctx, d.deadline.Add(max(d.r.cfg.WindowDuration, minAnswerTime)), errNoAnswer)
-	defer cancel()
+	ctx, end := d.untilSilent(ctx)
+	defer end()
 	cutShort := d.readAll(ctx)
 	if cutShort != nil && !errors.Is(cutShort, errOutOfTime) && !errors.Is(cutShort, errRefused) {
 		if len(d.legs) > 1 && !d.ses.dead() && ctx.Err() == nil { // raw has failed, and what was sent is good

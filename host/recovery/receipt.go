@@ -3,6 +3,7 @@ package recovery
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/twg-io/twg/sdk"
 	"github.com/twg-io/twg/sdk/coverage"
@@ -83,6 +84,7 @@ func (s *session) reject(seq uint64, o *sdk.Outcome) {
 
 // hold notes what the sink has, or may have. s.mu is held.
 func (s *session) hold(seq uint64, stream sdk.Stream, held []coverage.Interval) {
+	s.heldAt = time.Now()
 	if s.needsFlush {
 		s.written = append(s.written, written{seq, stream, held})
 		return

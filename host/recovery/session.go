@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"time"
 
 	"github.com/twg-io/twg/host/internal/sinksession"
 	"github.com/twg-io/twg/internal/grace"
@@ -32,8 +33,9 @@ type session struct {
 	refusedBytes int64
 	changed      chan struct{}
 	err          error
-	sinkErr      error // the cause that the sink reported
-	confirmed    int   // records that were answered
+	sinkErr      error     // the cause that the sink reported
+	confirmed    int       // records that were answered
+	heldAt       time.Time // when the sink last took a batch
 }
 
 func (r *Worker) openSession(ctx context.Context) (*session, error) {

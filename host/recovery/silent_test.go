@@ -41,3 +41,39 @@ func TestWindowOfASecondaryThatDoesNotAnswer(t *testing.T) {
 		w.Close(t.Context())
 	})
 }
+
+// distant is a secondary that takes a while over each batch.
+type distant struct {
+	sdk.Sink
+	sdk.Writer
+	each    time.Duration
+	session sdk.Session
+	queued  time.Duration
+}
+
+func (d *distant) Open(_ context.Context, s sdk.Session) (sdk.Writer, error) {
+	d.session = s
+	return d, nil
+}
+
+func (d *distant) Write(_ context.Context, b *sdk.Batch) error {
+	s := b.Spans[0]
+	r := sdk.Receipt{Seq: b.Seq, Outcomes: []sdk.Outcome{{Stream: s.Stream, Run: s.Run, From: s.From, Next: s.Next, Kind: sdk.Durable}}}
+	d.queued += d.each
+	time.AfterFunc(d.queued, func() { d.session.Report(r) })
+	return nil
+}
+
+func TestASecondaryThatKeepsAnsweringMayFinishLate(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := sdk.Stream{Cluster: "c", Topic: "t"}
+		w := New(Config{Lane: "copy", Raw: oneBatch{replayedFrame(t, s, 10)}, Sink: &distant{each: minAnswerTime - time.Second}, Budget: 1 << 20,
+			Logger: slog.New(slog.DiscardHandler)})
+		d := w.newDelivery(time.Now())
+		d.add(&sdk.RecoveryWindow{Window: sdk.Window{Stream: s, Next: 10}}, []coverage.Interval{{Next: 2}, {From: 3, Next: 5}, {From: 6, Next: 10}})
+		d.ses, _ = w.session(t.Context())
+		if err := d.replay(t.Context()); err != nil || positions(d.ses.takeAnswers().of(s).held.Held()) != 8 {
+			t.Errorf("it ended with %v", err)
+		}
+	})
+}
