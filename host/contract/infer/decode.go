@@ -45,7 +45,7 @@ func (r *Result) decode(s *sample.Sample) (rows []row, err error) {
 		rows, size = append(rows, row{key: r.decodeKey(record), value: tree.Root(), record: &s.Records[r.Records]}), size+len(tree.Root())
 	}
 	if len(rows) == 0 {
-		return nil, fmt.Errorf("no record can be read as %s: %w", r.Contract.Format, cmp.Or(err, errors.New("all are tombstones")))
+		return nil, fmt.Errorf("no record can be read as %s: %w%s", r.Contract.Format, cmp.Or(err, errors.New("all are tombstones")), r.adviceOn(s))
 	}
 	return rows, nil
 }
@@ -53,18 +53,19 @@ func (r *Result) decode(s *sample.Sample) (rows []row, err error) {
 func hasSchemaID(r sample.Record) bool { return len(r.Value) >= 5 && r.Value[0] == 0 }
 
 func (r *Result) chooseFormat(s *sample.Sample) func(*value.Tree, sample.Record) error {
-	values := partsOf(s, func(r sample.Record) []byte { return r.Value })
+	values := valuesOf(s)
 	if f := numberFormat(values); f != "" && slices.ContainsFunc(values, isSmall) {
 		r.Contract.Format = f
 		return func(t *value.Tree, r sample.Record) error { return serde.Decode(t, f, r.Value) }
 	}
-	if !slices.ContainsFunc(s.Records, func(r sample.Record) bool { return r.Columns() != nil }) {
+	delimiter, isCSV := r.csvDelimiter(s)
+	if !isCSV {
 		r.Contract.Format = spec.JSON
 		return func(t *value.Tree, r sample.Record) error { return t.JSON(r.Value) }
 	}
 	var csv value.CSV
-	if r.Contract.Format, r.Contract.Delimiter = spec.CSV, s.Delimiter; s.Delimiter != "" {
-		csv.Delimiter = s.Delimiter[0]
+	if r.Contract.Format, r.Contract.Delimiter = spec.CSV, delimiter; delimiter != "" {
+		csv.Delimiter = delimiter[0]
 	}
 	return func(t *value.Tree, r sample.Record) error { return csv.Decode(t, r.Columns(), r.Value) }
 }

@@ -93,6 +93,7 @@ var guesses = []struct{ header, records, want, remark string }{
 	{"", `{"a":"1969-07-20","b":"2024-01-01T10:00:00.123456789+02:00"}`, "a date; b timestamp(ns)", ""},
 	{"", `{"a":"2024-01-01 10:00:00"}`, "a timestamp(us,local)", "without a zone"},
 	{"", `{"a":"9999-12-31T23:59:59.9999999Z"}`, "a string", "truncate = true"},
+	{"", `{"a":"2024-01-01 10:00:00.194 CET"}`, "a string", "in UTC or with an offset"},
 	{"", `{"a":null}`, "a string null", "Never had a value"},
 	{"", "{\"a\":true}\n{\"a\":[]}", "a json", "Sometimes a bool, sometimes a list"},
 	{"", `{"a":{"b":1},"a_b":[1],"other":[{}],"xmin":1}`, "a_b_2 int64 /a/b; a_b list(int64); other_2 json /other; xmin_2 int64 /xmin", "/a is spread"},

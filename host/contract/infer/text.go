@@ -25,6 +25,7 @@ var (
 	likeTime      = like(`^\d\d:\d\d:\d\d`)
 	likeTimestamp = like(`^\d{4}-\d\d-\d\d[Tt ]\d\d:`)
 	likeZoneless  = like(`^\d{4}-\d\d-\d\d[Tt ][\d:.,]+$`)
+	likeNamedZone = like(`^\d{4}-\d\d-\d\d[Tt ][\d:.,]+ [A-Z]{2,4}T$`)
 	likeDigits    = like(`^\d+$`)
 	likePadded    = like(`^0\d+$`)
 	likeAnyDate   = like(`^\s*(\d{1,4}[-./]\d{1,2}[-./]\d{2,4}([ T,].*)?|(\d{1,2}[ -])?[A-Za-z]{3,9}[ -](\d{1,2}, )?\d{4})$`)
@@ -97,6 +98,8 @@ func whyText(name string, values []value.Value) string {
 		return `Only some have a zone. Write type = "timestamp", and that of the others as zone.`
 	case fitTruncated(sdk.Type{Kind: sdk.TypeTimestamp, Unit: sdk.Microseconds}, values) && all(values, likeTimestamp), fitTruncated(sdk.Type{Kind: sdk.TypeTime}, values) && all(values, likeTime):
 		return "Text, to keep all digits. A timestamp or time takes these with truncate = true."
+	case all(values, likeTimestamp) && slices.ContainsFunc(values, likeNamedZone):
+		return "Text, because a zone's abbreviation can have several meanings. For a timestamp, have it written in UTC or with an offset."
 	case mostly(likeAnyDate):
 		return fmt.Sprintf("Text, because not all are valid ISO 8601 dates of one form, such as %.40q. Day and month are not guessed.", oddOne(values, likeISO))
 	case mostly(isNumber) && values[0].Untyped() || mostly(likeAnyNumber) && !mostly(likeAddress) && !keyName.MatchString(name):
