@@ -20,12 +20,16 @@ var (
 
 // warnOfLookalikes goes through each directory that has a new log.
 func (s *scanner) warnOfLookalikes() {
-	dirs := map[string]bool{}
+	dirs := map[string][]string{}
 	for _, p := range s.places {
 		if !p.surveyed {
-			p.surveyed, dirs[path.Dir(p.name)] = true, true
+			dir := path.Dir(p.name)
+			p.surveyed, dirs[dir] = true, append(dirs[dir], p.name)
 			s.warnOfUnexpanded(p.name)
 		}
+	}
+	for dir, logs := range dirs {
+		s.warnOfUnexpandedSeries(dir, logs)
 	}
 	if s.set.comparesAll() {
 		return
