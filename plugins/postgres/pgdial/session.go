@@ -50,14 +50,16 @@ func (d *Dialer) setUp(ctx context.Context, conn *pgx.Conn) error {
 // settings are what the session's guarantee rests on, whatever role, database
 // or a login trigger have set. The idle timeout is for
 // backends whose client has vanished without a word. Types are compared by their unquoted names.
-// Only a warning tells that a standby has not confirmed a commit.
+// Only a warning tells that a standby has not confirmed a commit. With a stricter isolation,
+// a table looks empty to a query that has waited for its rewrite.
 func (d *Dialer) settings() string {
 	commit := "on"
 	if d.cfg.RuntimeParams["synchronous_commit"] == "remote_apply" { // that is on, and more
 		commit = "remote_apply"
 	}
 	return fmt.Sprintf(`set synchronous_commit = %s; set statement_timeout = %d; set idle_in_transaction_session_timeout = 60000;
-		set client_encoding = 'UTF8'; set client_min_messages = warning; set quote_all_identifiers = off; %s`, commit, d.opt.StatementTimeout.Milliseconds(), endIfVanished)
+		set client_encoding = 'UTF8'; set client_min_messages = warning; set quote_all_identifiers = off;
+		set default_transaction_isolation = 'read committed'; %s`, commit, d.opt.StatementTimeout.Milliseconds(), endIfVanished)
 }
 
 // check also completes p, to save a round trip.

@@ -92,7 +92,9 @@ func (st *Store) trimToRows(ctx context.Context, q querier, names map[streamID]s
 	}
 	var n, position int64
 	sql, args := rawread.FirstRows(st.table.SQL, spans)
-	err := forEach(ctx, q, sql, args, []any{&n, &position}, func() error {
+	b := keyedBatch()
+	rawread.QueueLock(b, st.table.SQL)
+	err := forEachAfter(ctx, q, b, sql, args, []any{&n, &position}, func() error {
 		first[rows[n].stream] = min(first[rows[n].stream], position)
 		return nil
 	})

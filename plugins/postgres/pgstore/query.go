@@ -37,7 +37,10 @@ const unkeyed = "select set_config('enable_seqscan', null, true), set_config('ji
 
 // forEach runs a query in a keyedBatch, and calls f once each row is in into.
 func forEach(ctx context.Context, q querier, sql string, args, into []any, f func() error) error {
-	b := keyedBatch()
+	return forEachAfter(ctx, q, keyedBatch(), sql, args, into, f)
+}
+
+func forEachAfter(ctx context.Context, q querier, b *pgx.Batch, sql string, args, into []any, f func() error) error {
 	b.Queue(sql, args...).Query(func(rows pgx.Rows) error {
 		_, err := pgx.ForEachRow(rows, into, f)
 		return err

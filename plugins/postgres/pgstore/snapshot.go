@@ -20,9 +20,9 @@ func replacedSQL(first int) string {
 }
 
 // LockSQL must come before the first query of a snapshot that reads raw. To an older
-// snapshot, a table that ALTER TABLE has rewritten looks empty.
+// snapshot, a table that ALTER TABLE has rewritten looks empty. It also does what rawread.QueueLock does.
 func (st *Store) LockSQL() string {
-	return fmt.Sprintf("lock table %s, %s, %s in access share mode", st.table.SQL, st.t.streams, st.t.coverage)
+	return fmt.Sprintf("lock table %s, %s, %s, %s in access share mode", st.table.SQL, st.t.streams, st.t.coverage, st.t.targets)
 }
 
 // QueueUnchanged fails b with ErrReplaced unless the table is the one that Open has checked.

@@ -5,6 +5,8 @@ import (
 	"errors"
 
 	"github.com/jackc/pgx/v5"
+
+	"github.com/twg-io/twg/plugins/postgres/rawread"
 )
 
 // foundSetBack, as a target's file, keeps up a refusal when later DDL hides the signs of the restore.
@@ -57,6 +59,9 @@ const holdsSQL = `with held as not materialized (select lane, next_position > ra
 
 // checkChanged gets nil for a new table, or one that a person has vouched for.
 func (st *Store) checkChanged(ctx context.Context, tx pgx.Tx, was *Target) error {
+	if err := tx.SendBatch(ctx, rawread.Locked(st.table.SQL)).Close(); err != nil {
+		return err
+	}
 	var gates, holds, empty bool
 	err := tx.QueryRow(ctx, st.t.expand(holdsSQL)+", not exists (select from "+st.table.SQL+")", unprepared, st.target).Scan(&gates, &holds, &empty)
 	if err == nil && empty && was != nil && was.File == emptiedOnPurpose {

@@ -24,7 +24,9 @@ func FirstRows(table string, spans []sdk.Span) (sql string, args []any) {
 
 // End is the position behind a span's last row, or 0.
 func End(ctx context.Context, conn *pgx.Conn, table string, span sdk.Span) (end int64, err error) {
-	err = conn.QueryRow(ctx, fmt.Sprintf(endSQL, table), arguments([]sdk.Span{span})...).Scan(&end)
+	b := Locked(table)
+	b.Queue(fmt.Sprintf(endSQL, table), arguments([]sdk.Span{span})...).QueryRow(func(row pgx.Row) error { return row.Scan(&end) })
+	err = conn.SendBatch(ctx, b).Close()
 	return end, err
 }
 

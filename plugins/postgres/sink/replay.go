@@ -95,13 +95,13 @@ func (s *Sink) replayOn(ctx context.Context, cfg *config, o *opened, ws []sdk.Wi
 func (o *opened) replay(ctx context.Context, stall time.Duration, ws []sdk.Window, f func(*sdk.Batch) error) (read []sdk.Span, _ error) {
 	snapshot := pgx.TxOptions{BeginQuery: "begin isolation level repeatable read read only; " + rawread.ByKey + limitStall(stall) + "; " + o.store.LockSQL()}
 	err := pgx.BeginTxFunc(ctx, o.conn, snapshot, func(tx pgx.Tx) (err error) {
-		if err := o.checkWhole(ctx, rawtable.Select); err != nil {
-			return err
-		}
 		if read, err = o.store.HeldWithin(ctx, tx, ws); err != nil {
 			return err
 		}
 		if err := o.store.CheckAttached(ctx, o.conn, read); err != nil {
+			return err
+		}
+		if err := o.checkWhole(ctx, rawtable.Select); err != nil { // last, since no lock keeps a partition from being attached
 			return err
 		}
 		return rawread.Read(ctx, o.conn, o.table.SQL(), read, func(b *sdk.Batch) error {

@@ -139,8 +139,7 @@ func (s *Sink) withTyped(ctx context.Context, op string, use func(*opened) error
 	return advise(use(o))
 }
 
-// reading calls read in a transaction. With a stricter isolation, which may be the default, a
-// table that is being rewritten would look empty.
+// reading calls read in a transaction. With a stricter isolation, a table that is being rewritten would look empty.
 func (s *Sink) reading(ctx context.Context, o *opened, read func() error) error {
 	return pgx.BeginTxFunc(ctx, o.conn, pgx.TxOptions{BeginQuery: "begin isolation level read committed read only" + limitStall(s.stall)}, func(pgx.Tx) error { return read() })
 }

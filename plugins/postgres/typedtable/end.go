@@ -5,6 +5,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/jackc/pgx/v5"
+
+	"github.com/twg-io/twg/plugins/postgres/rawread"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -31,6 +34,8 @@ func (w *Writer) endIn(ctx context.Context, table, prefix string, s sdk.Stream) 
 		return 0, err
 	}
 	sql := fmt.Sprintf("select coalesce(max(%[2]sposition) + 1, 0) from %[1]s where (%[2]scluster, %[2]stopic, %[2]sincarnation, %[2]spartition) = ($1, $2, $3, $4)", table, prefix)
-	err = w.conn.QueryRow(ctx, sql, s.Cluster, s.Topic, s.Incarnation, s.Partition).Scan(&end)
+	b := rawread.Locked(table)
+	b.Queue(sql, s.Cluster, s.Topic, s.Incarnation, s.Partition).QueryRow(func(row pgx.Row) error { return row.Scan(&end) })
+	err = w.conn.SendBatch(ctx, b).Close()
 	return end, err
 }

@@ -6,10 +6,11 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/twg-io/twg/plugins/postgres/rawread"
 	"github.com/twg-io/twg/sdk"
 )
 
-// ReadTable implements sdk.TableReader.
+// ReadTable implements sdk.TableReader, in a transaction of the caller's.
 func (w *Writer) ReadTable(ctx context.Context, q sdk.TableQuery, f func([]string) error) error {
 	c := w.cfg.contract(q.Contract)
 	if c == nil {
@@ -17,11 +18,19 @@ func (w *Writer) ReadTable(ctx context.Context, q sdk.TableQuery, f func([]strin
 	}
 	tables, err := w.store.TablesOf(ctx, w.conn, c.Name)
 	for i := 0; err == nil && i < len(tables); i++ {
-		sql, args := readSQL(c, tables[i], q)
-		var values []string
-		rows, _ := w.conn.Query(ctx, sql, args...)
-		_, err = pgx.ForEachRow(rows, []any{&values}, func() error { return f(values) })
+		err = w.read(ctx, c, tables[i], q, f)
 	}
+	return err
+}
+
+func (w *Writer) read(ctx context.Context, c *sdk.Contract, table string, q sdk.TableQuery, f func([]string) error) error {
+	if err := w.conn.SendBatch(ctx, rawread.Locked(table)).Close(); err != nil {
+		return err
+	}
+	sql, args := readSQL(c, table, q)
+	var values []string
+	rows, _ := w.conn.Query(ctx, sql, args...)
+	_, err := pgx.ForEachRow(rows, []any{&values}, func() error { return f(values) })
 	return err
 }
 
