@@ -2,6 +2,8 @@ package typedtable
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 )
 
@@ -20,9 +22,20 @@ func (w *Writer) partitionsDue(t *target) bool {
 	return due
 }
 
-// pinDefaultsSQL waits for whoever moves rows from a default partition to a new one. A statement that began
-// meanwhile would find them in neither. The function keeps a reader's lock, and unlike LOCK needs no privilege.
-func (r *relation) pinDefaultsSQL() string {
-	return fmt.Sprintf(`select count(pg_get_partition_constraintdef(partdefid)) from pg_partitioned_table
-		where pg_partition_root(partrelid) = pg_partition_root(%d::oid); `, r.oid)
+// pinDefaultsSQL waits for whoever moves rows from a default partition to a new one. A statement that began meanwhile
+// would find them in neither, or have its own row refused by the default, which a careful transaction would believe.
+// The function keeps a reader's lock, and unlike LOCK needs no privilege. One statement serves all tables, since
+// it looks at each partitioned one in the database.
+func (k *work) pinDefaultsSQL(careful bool) string {
+	var roots []string
+	for _, t := range k.targets {
+		if t.rel.partitioned && (careful || slices.ContainsFunc(k.rowsOf(t), row.looksUp)) {
+			roots = append(roots, fmt.Sprintf("pg_partition_root(%d::oid)", t.rel.oid))
+		}
+	}
+	if len(roots) == 0 {
+		return ""
+	}
+	return `select count(pg_get_partition_constraintdef(partdefid)) from pg_partitioned_table
+		where partdefid <> 0 and pg_partition_root(partrelid) in (` + strings.Join(roots, ", ") + "); "
 }

@@ -2,6 +2,7 @@ package typedtable
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -20,6 +21,7 @@ type sieve struct {
 	// settle keeps or undoes the last window. It is sent with the next one.
 	settle  []string
 	refused map[record]error
+	again   record // the last that was given a second try
 }
 
 const undoSQL = "rollback to twg"
@@ -85,6 +87,9 @@ func (s *sieve) pass(ctx context.Context, rows []row) error {
 			window = from
 			continue
 		}
+		if s.triesAgain(rows[0].record(), err) {
+			continue
+		}
 		if err := s.refuse(rows[0].record(), err); err != nil {
 			return err
 		}
@@ -106,6 +111,16 @@ func (s *sieve) try(ctx context.Context, rows []row) (at int, err error) {
 		s.settle = undoWindow
 	}
 	return at, err
+}
+
+// triesAgain is true once for an upsert that looks dropped. It may have lost to a row that it
+// waited for, which only the next statement can see.
+func (s *sieve) triesAgain(r record, cause error) bool {
+	if !s.w.cfg.Upsert || !errors.Is(cause, verdict.ErrDropped) || s.again == r {
+		return false
+	}
+	s.again = r
+	return true
 }
 
 // refuse gives up early on a transaction that is certain to come again.

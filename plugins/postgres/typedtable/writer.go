@@ -66,11 +66,13 @@ func (w *Writer) Write(ctx context.Context, pieces []*Piece, way Way) (Kept, err
 	}
 	defer func() { w.pending = "" }()
 	retry := slices.ContainsFunc(pieces, (*Piece).retries)
-	w.begin(k, way.Alone || retry && w.cfg.Upsert || w.cfg.RememberDeletes && slices.ContainsFunc(k.rows, row.deletes))
+	way.Careful = way.Careful || retry && w.cfg.Upsert
+	way.Alone = way.Alone || retry && w.cfg.Upsert || w.cfg.RememberDeletes && slices.ContainsFunc(k.rows, row.deletes)
+	w.begin(k, way)
 	if err := w.admit(ctx, k, pieces); err != nil {
 		return nil, explain(err)
 	}
-	kept, err := w.writeRows(ctx, k, way.Careful || retry && w.cfg.Upsert)
+	kept, err := w.writeRows(ctx, k, way.Careful)
 	if err == nil {
 		err = w.finish(ctx, k, retry)
 	}
@@ -91,19 +93,17 @@ func (w *Writer) admit(ctx context.Context, k *work, pieces []*Piece) (err error
 // Unlike a lock on the table, it is not in the way of autovacuum.
 const turnLock = 0x74776774
 
-func (w *Writer) begin(k *work, alone bool) {
+func (w *Writer) begin(k *work, way Way) {
 	lock := "pg_advisory_xact_lock_shared"
-	if alone {
+	if way.Alone {
 		lock = "pg_advisory_xact_lock"
 	}
 	w.stages = 0
 	w.pending = fmt.Sprintf("begin isolation level read committed; set local jit = off; select %s(%d, %d); ", lock, turnLock, crc32.ChecksumIEEE([]byte(w.cfg.Pattern.String()))>>1)
 	for _, t := range k.targets {
 		w.pending += t.rel.pinSQL(t.name, w.partitionsDue(t))
-		if t.rel.partitioned && slices.ContainsFunc(k.rowsOf(t), row.looksUp) {
-			w.pending += t.rel.pinDefaultsSQL()
-		}
 	}
+	w.pending += k.pinDefaultsSQL(way.Careful)
 }
 
 func (w *Writer) writeRows(ctx context.Context, k *work, careful bool) (Kept, error) {
