@@ -18,10 +18,21 @@ import (
 type portions struct {
 	timeout time.Duration
 	most    int // jobs in a transaction; zero: all
+
+	// Until wary, a portion grows by limit instead of timeout. Zero keeps it as it is.
+	limit time.Duration
+	wary  time.Time
 }
 
+// waryFor is how long a limit of the server is remembered. Meeting it costs a session, or fills
+// the lock table for other clients too. But it may have been raised.
+const waryFor = 5 * time.Minute
+
 // tooMany returns the jobs of a transaction that was cancelled and rolled back.
-type tooMany []*sinkkit.Job
+type tooMany struct {
+	jobs  []*sinkkit.Job
+	cause string // the SQLSTATE
+}
 
 func (tooMany) Error() string { return "the transaction is to be divided" }
 
@@ -46,8 +57,8 @@ func (p *portions) write(ctx context.Context, jobs []*sinkkit.Job, write func(co
 		n, began := min(cmp.Or(p.most, len(jobs)), len(jobs)), time.Now()
 		err := write(ctx, jobs[:n:n])
 		if left, ok := errors.AsType[tooMany](err); ok {
-			p.halve(len(left))
-			jobs = slices.Concat([]*sinkkit.Job(left), jobs[n:])
+			p.divide(left)
+			jobs = slices.Concat(left.jobs, jobs[n:])
 			continue
 		}
 		if verdict.Code(err) == transactionTimeout {
@@ -65,6 +76,13 @@ func (p *portions) write(ctx context.Context, jobs []*sinkkit.Job, write func(co
 	return nil
 }
 
+func (p *portions) divide(t tooMany) {
+	if t.cause == outOfMemory {
+		p.limit, p.wary = 0, time.Now().Add(waryFor)
+	}
+	p.halve(len(t.jobs))
+}
+
 func (p *portions) halve(n int) {
 	p.most = max(n/2, 1)
 	slog.Info("a transaction ran out of time, memory or locks; writing fewer batches at a time", "batches", p.most)
@@ -73,14 +91,18 @@ func (p *portions) halve(n int) {
 // outlasted learns the server's transaction_timeout for the next session, since that ends the
 // connection. The scope keeps the host from replacing the process.
 func (p *portions) outlasted(n int, took time.Duration, err error) error {
-	p.timeout = min(cmp.Or(p.timeout, took), took)
+	p.limit, p.wary = min(cmp.Or(p.timeout, took), took), time.Now().Add(waryFor)
 	p.halve(n)
 	return &sdk.Error{Kind: sdk.KindRetryable, Scope: sdk.ScopeSpan, Err: err}
 }
 
 // grow doubles a portion that was full, if twice as much would still be well in time.
 func (p *portions) grow(n int, took time.Duration) {
-	if n == p.most && (p.timeout == 0 || took < p.timeout/4) {
+	inTime := p.timeout == 0 || took < p.timeout/4
+	if time.Now().Before(p.wary) {
+		inTime = took < p.limit/4
+	}
+	if n == p.most && inTime {
 		p.most *= 2
 	}
 }

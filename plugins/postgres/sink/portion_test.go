@@ -100,6 +100,28 @@ func TestPortionsStayBelowATransactionTimeout(t *testing.T) {
 	})
 }
 
+func TestPortionsGrowAgainOnlyLongAfterALimitOfTheServer(t *testing.T) {
+	for name, cause := range map[string]error{
+		"transaction_timeout": &pgconn.PgError{Code: transactionTimeout},
+		"lock table":          tooMany{make([]*sinkkit.Job, 4), outOfMemory},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			p := portions{timeout: time.Hour}
+			_ = p.write(t.Context(), make([]*sinkkit.Job, 4), func(_ context.Context, jobs []*sinkkit.Job) error {
+				if <-time.After(time.Second); len(jobs) > 2 {
+					return cause
+				}
+				return nil
+			})
+			soon := attempts(t, &p, time.Second)
+			<-time.After(waryFor)
+			if got := soon + attempts(t, &p, time.Second); got != "[2 2 2 2][2 4 2]" {
+				t.Errorf("%s: %s", name, got)
+			}
+		})
+	}
+}
+
 func TestALimitOfTheServerComesWithAdvice(t *testing.T) {
 	for want, cause := range map[string]*pgconn.PgError{
 		"raise the sink's statement_timeout": {Code: queryCanceled},
@@ -152,7 +174,7 @@ func attempts(t *testing.T, p *portions, perJob time.Duration) string {
 		sizes = append(sizes, len(jobs))
 		takes := time.Duration(len(jobs)) * perJob
 		if <-time.After(takes); takes > p.timeout {
-			return tooMany(jobs)
+			return tooMany{jobs, queryCanceled}
 		}
 		return nil
 	})

@@ -47,7 +47,7 @@ func newTroubles(set Settings) troubles {
 // again is how a transaction that failed is begun anew.
 type again struct {
 	staged, divided bool
-	reason          string
+	code, reason    string
 }
 
 // judge rolls back and says what is next. An error ends the session.
@@ -64,7 +64,7 @@ func (l *lane) judge(ctx context.Context, t *tx, err error) (again, error) {
 			return again{}, misfit
 		}
 	}
-	next := again{reason: verdict.Reason(err), divided: divisible(t.jobs, err)}
+	next := again{code: verdict.Code(err), reason: verdict.Reason(err), divided: divisible(t.jobs, err)}
 	switch verdict.Of(err) {
 	case verdict.Exists:
 		l.staged, next.staged = stageAfter, true

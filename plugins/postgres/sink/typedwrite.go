@@ -124,7 +124,7 @@ func (l *typedLane) backOff(t *typedTx, cause error) ([]*sinkkit.Job, error) {
 	}
 	switch l.failures++; {
 	case divisible(t.jobs, cause):
-		return nil, tooMany(t.jobs)
+		return nil, tooMany{t.jobs, verdict.Code(cause)}
 	case l.failures >= tries:
 		return nil, &givenUp{t.jobs, verdict.Reason(cause)}
 	}

@@ -45,7 +45,7 @@ func (l *lane) write(ctx context.Context, jobs []*sinkkit.Job) error {
 			return err
 		}
 		if l.failures++; again.divided {
-			return tooMany(t.jobs)
+			return tooMany{t.jobs, again.code}
 		} else if l.failures >= tries && (staged || !again.staged) {
 			return &givenUp{t.jobs, again.reason}
 		}
