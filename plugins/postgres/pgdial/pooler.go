@@ -9,6 +9,9 @@ import (
 
 var errSharedBackend = unfitf("a connection pooler in transaction or statement mode is in between, and twg needs a session of its own; set pool_mode = session for this database or user (for pgpool, send twg to the primary only), or name the server itself in dsn")
 
+// PID is that of the connection's backend, also behind a pooler.
+func PID(conn *pgx.Conn) uint32 { return conn.PgConn().CustomData()[backendKey].(*process).pid }
+
 // ownBackend returns the pid of the connection's backend, after making sure that
 // it serves nobody else. A proxy gives itself away by announcing another pid.
 func (d *Dialer) ownBackend(ctx context.Context, conn *pgx.Conn) (uint32, error) {

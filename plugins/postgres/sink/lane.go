@@ -32,6 +32,7 @@ type lane struct {
 
 func newLane(w *writer, cfg *config, o *opened, t *writeTrouble) *lane {
 	w.lanes.Add(1)
+	w.backends.Store(fmt.Sprint(pgdial.PID(o.conn)), nil)
 	return &lane{w: w, cfg: cfg, db: o, loan: newLoan(o), trouble: t, states: map[pgstore.Claim]*pgstore.State{}, epochs: map[sdk.Stream]sdk.Epoch{}}
 }
 

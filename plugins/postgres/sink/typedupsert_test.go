@@ -178,3 +178,23 @@ func TestTypedConnectionsTakeTurnsAfterADeadlock(t *testing.T) {
 	r.want(amounts, "1|1 2|99")
 	waits.await(t, "a deadlock cost .* connections = 1")
 }
+
+func TestTypedDeadlockWithAnotherClientIsNotBlamedOnConnections(t *testing.T) {
+	r := newTypedRig(t, "upsert")
+	r.table, r.set, r.dsn = "maintained", `,"connections":2`, r.dsn+"&deadlock_timeout=20ms"
+	h := r.start(streamA)
+	h.write(0, put(1, 1))
+	release := r.holdAt99()
+	other, done := r.connect(), make(chan error, 1)
+	seq := h.send(h.batch(1, put(1, 99)))
+	r.awaitBlocked(1)
+	go func() {
+		_, err := other.Exec(t.Context(), "set deadlock_timeout = '1min'; update maintained set amount = 0; lock table maintained")
+		done <- err
+	}()
+	r.awaitBlocked(2)
+	release()
+	r.fatal(<-done)
+	h.answer(seq, 1)
+	waits.await(t, "a deadlock with another client")
+}

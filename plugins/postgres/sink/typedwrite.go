@@ -3,7 +3,6 @@ package sink
 import (
 	"context"
 	"errors"
-	"log/slog"
 
 	"github.com/twg-io/twg/internal/faultpoint"
 	"github.com/twg-io/twg/plugins/postgres/pgstore"
@@ -116,7 +115,7 @@ func (l *typedLane) backOff(t *typedTx, cause error) ([]*sinkkit.Job, error) {
 	}
 	if verdict.Of(cause) == verdict.Deadlock {
 		l.alone = aloneAfter
-		slog.Info("a deadlock cost a second or more; if partitions share keys, connections = 1 avoids that", "table", l.db.name)
+		l.logDeadlock(cause)
 	} else if !outdated(cause) {
 		if err := l.trouble.Wait(advise(cause)); sdk.KindOf(err) == sdk.KindFatal {
 			return nil, err

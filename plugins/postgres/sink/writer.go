@@ -3,6 +3,7 @@ package sink
 import (
 	"context"
 	"fmt"
+	"sync"
 	"sync/atomic"
 
 	"github.com/twg-io/twg/plugins/postgres/copyrow"
@@ -17,6 +18,8 @@ type writer struct {
 	token [16]byte // the session, at the server
 	loan  *loan    // of the first lane
 	lanes atomic.Int32
+
+	backends sync.Map // keys are the lanes' process ids, as text
 }
 
 func newWriter(ctx context.Context, cfg *config, ses sdk.Session) (*writer, error) {
