@@ -175,6 +175,9 @@ func (r *reader) fetchAgain(x *run, err error) { r.haltOn(r.fetchLater(x, err)) 
 
 // fetchLater is fetchAgain that leaves the halt to its caller.
 func (r *reader) fetchLater(x *run, err error) (fatal error) {
+	if x.topicID == [16]byte{} { // nothing else may tell that the topic is created anew
+		x.inspected.over = link{}
+	}
 	if x.fromFollower() {
 		r.warn("the replica in this rack fails, reading from the leader", "", "partition", x.partition().String(), "error", err)
 		r.backToLeader(x)

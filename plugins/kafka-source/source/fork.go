@@ -11,6 +11,9 @@ import (
 // forked reports that the log lacks m. All of it is new, unless an earlier landmark is still there.
 func (r *reader) forked(ctx context.Context, x *run, m landmark) (part, bool) {
 	reason := fmt.Sprintf("offset %d no longer holds the record that was read, as when the brokers are restored from a snapshot or cloned", m.position)
+	if x.topicID == [16]byte{} {
+		reason += ", or the topic is created anew"
+	}
 	for _, earlier := range slices.Backward(x.landmarksBelow(m.position)) {
 		if seen, _ := r.lookAt(ctx, x, earlier); seen == sameRecord {
 			return r.gapAt(x, r.sharedUntil(ctx, x, earlier), sdk.GapDiverged, reason)

@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// A restore breaks all connections, so a run's last landmark is looked at once for each new one.
+// A restore breaks all connections, so a run's last landmark is looked at once for each new one,
+// and after each failed fetch if its topic has no id.
 // That follows an answer which accepts the run's position: before, the log might not have reached the landmark yet.
 
 const (

@@ -30,3 +30,16 @@ func (r *reader) wasRecreated(topic string) bool {
 	first := r.firstIDs[topic]
 	return first != [16]byte{} && first != r.cluster.current()[topic].id
 }
+
+// logNewID says why a topic's runs end. While the brokers are upgraded, topics
+// have ids whenever the controller is one that speaks the new protocol.
+func (r *reader) logNewID(topic string, was, is [16]byte) {
+	switch {
+	case was == [16]byte{}:
+		r.log.Info("the brokers have given the topic an id, so its partitions are started again", "topic", topic)
+	case is == [16]byte{}:
+		r.log.Warn("the brokers no longer give the topic an id, as can happen while inter.broker.protocol.version is being raised; if it was first read with one, it is read again", "topic", topic)
+	default:
+		r.log.Warn("the topic was deleted and created again, or its cluster was replaced: it is another stream now, and what was left of the old one cannot be read", "topic", topic)
+	}
+}

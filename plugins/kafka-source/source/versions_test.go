@@ -2,10 +2,14 @@ package source
 
 import (
 	"fmt"
+	"log/slog"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
@@ -106,4 +110,35 @@ func TestAnswerWithoutThePartition(t *testing.T) {
 		return r.ResponseKind(), nil, true
 	})
 	newHost(t).open(b.settings("g", "t")).untilWaiting("fetch t/0", "leaves it out")
+}
+
+// The fake stands in for a new topic by giving the offset that was read another timestamp.
+func TestWithoutIDsAFailedFetchIsFollowedByALook(t *testing.T) {
+	t.Parallel()
+	b := newBroker(t, kfake.NumBrokers(1), kfake.MaxVersions(kversion.V2_4_0()))
+	b.create(1, "t", nil)
+	b.produce(&kgo.Record{Topic: "t", Timestamp: time.UnixMilli(1000)})
+	h := newHost(t).open(b.settings("g", "t"))
+	h.untilRows(1)
+	b.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.ListOffsets}, Err: kerr.UnknownServerError, Count: -1})
+	answerFetches(b, 0, -1, func(resp *kmsg.FetchResponse) error {
+		rec := kmsg.Record{Length: 6}
+		resp.Topics[0].Partitions[0].RecordBatches = sealed(kmsg.RecordBatch{Magic: 2, NumRecords: 1, FirstTimestamp: 2000, MaxTimestamp: 2000, Records: rec.AppendTo(nil)})
+		return nil
+	})
+	b.Fault(kfake.Fault{Keys: []kmsg.Key{kmsg.Fetch}, Err: kerr.UnknownTopicOrPartition, Count: 1})
+	h.until("a gap", func() bool { return len(h.gaps) > 0 })
+	if g := h.gaps[0]; g.Available != 0 || !strings.Contains(g.Reason, "created anew") {
+		t.Errorf("gap %+v, want all of the log to be new", g)
+	}
+}
+
+func TestOnlyAnotherIDIsCalledAnotherTopic(t *testing.T) {
+	for ids, want := range map[[2]byte]string{{0, 1}: "given the topic an id", {1, 0}: "no longer give", {1, 2}: "created again"} {
+		said := new(linesOf)
+		r := &reader{log: slog.New(slog.NewTextHandler(said, nil))}
+		if r.logNewID("t", [16]byte{ids[0]}, [16]byte{ids[1]}); !said.has(want) {
+			t.Errorf("%v: the log lacks %q", ids, want)
+		}
+	}
 }

@@ -129,9 +129,7 @@ func (r *reader) replaceTopics() {
 		if !ok || info.id == id {
 			continue
 		}
-		if id != [16]byte{} { // else an upgrade of the brokers has given it an id
-			r.log.Warn("the topic was deleted and created again, or its cluster was replaced: it is another stream now, and what was left of the old one cannot be read", "topic", topic)
-		}
+		r.logNewID(topic, id, info.id)
 		r.announceAnew(topic, info.id)
 	}
 }
