@@ -97,7 +97,8 @@ func header(in []byte) (Batch, error) {
 	}
 	first, length := int64(binary.BigEndian.Uint64(in)), int64(int32(binary.BigEndian.Uint32(in[8:])))
 	if in[magicAt] != 2 {
-		return Batch{}, fmt.Errorf("read batch at offset %d: message format %d is not supported, only 2 (written by Kafka 0.11 and later) is", first, in[magicAt])
+		_, _, err := oldMessage(in)
+		return Batch{}, err
 	}
 	if length < headerLen-prefixLen {
 		return Batch{}, fmt.Errorf("read batch at offset %d: a length of %d bytes is shorter than its header", first, length)

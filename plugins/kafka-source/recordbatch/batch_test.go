@@ -129,7 +129,7 @@ func TestReadRefuses(t *testing.T) {
 		{"nothing", nil, "cut off"},
 		{"cut off", good[:len(good)-1], "cut off"},
 		{"flipped bit", change(func(b []byte) { b[len(b)-1] ^= 1 }), "checksum"},
-		{"old format", change(func(b []byte) { b[magicAt] = 1 }), "message format 1"},
+		{"damaged format", change(func(b []byte) { b[magicAt] = 1 }), "message format 1"},
 		{"short length", change(func(b []byte) { binary.BigEndian.PutUint32(b[8:], 3) }), "shorter than its header"},
 		{"negative offset", seal(change(func(b []byte) { binary.BigEndian.PutUint64(b, 1<<63) })), "is none"},
 		{"negative count", seal(change(func(b []byte) { binary.BigEndian.PutUint32(b[57:], 1<<31) })), "records"},

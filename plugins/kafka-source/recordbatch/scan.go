@@ -1,6 +1,7 @@
 package recordbatch
 
 import (
+	"errors"
 	"fmt"
 )
 
@@ -72,11 +73,14 @@ func (s *Scan) believes(b *Batch, mayJump bool) bool {
 	return s.Doubt == before
 }
 
-// Behind returns the offset behind the damaged batch that was fetched at an offset.
-// Its header is believed only if its count of records or the next batch agrees;
+// Behind returns the offset behind the damaged batch, or the old messages, fetched at an offset.
+// A batch's header is believed only if its count of records or the next batch agrees;
 // otherwise the answer is at+1, which passes no good record.
 func Behind(in []byte, at int64) int64 {
 	b, err := header(in)
+	if errors.Is(err, ErrOldFormat) {
+		return behindOld(in, at)
+	}
 	if err != nil || b.First > at || b.Next <= at {
 		return at + 1
 	}

@@ -33,7 +33,7 @@ func TestFailures(t *testing.T) {
 		{"a damaged last offset", nil, func(b *broker) {
 			b.corrupt(func(raw []byte) { raw[26] ^= 64 })
 		}, []string{"--start=2 "}},
-		{"an old message format", nil, func(b *broker) {
+		{"a damaged message format", nil, func(b *broker) {
 			b.corrupt(func(raw []byte) { raw[16] = 1 })
 		}, []string{"t/0", "offset 1", "message format 1", "twg reset --stream=t/0 --start=2 "}},
 		{"a topic that may not be read", func(s *Settings) { s.RetryTimeout = time.Millisecond }, func(b *broker) {

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/twg-io/twg/plugins/kafka-source/login"
+	"github.com/twg-io/twg/plugins/kafka-source/recordbatch"
 )
 
 // patience is how long an error is retried before the pipeline halts.
@@ -55,9 +56,10 @@ var rules = []*rule{
 	{forAWhile, []error{login.ErrCredentials}, "files and issuers are asked again for each attempt; a changed setting needs a restart"},
 	{forAWhile, []error{errTLS}, "check the certificates in tls, and the broker's"},
 	{forFewTries, []error{errDamaged, kerr.CorruptMessage}, "check the broker's log files and any proxy on the way"},
+	{never, []error{recordbatch.ErrOldFormat}, "twg reads only what was written with message.format.version 0.11 or later; to pass all older records, give twg reset a time after that was raised"},
 	{never, []error{kerr.InvalidSessionTimeout}, "set session_timeout between the brokers' group.min.session.timeout.ms and group.max.session.timeout.ms (6s and 30m by default)"},
 	{never, []error{kerr.InvalidGroupID}, "correct group"},
-	{never, []error{kerr.FencedInstanceID}, "another member has taken this instance_id: give each host its own"},
+	{never, []error{kerr.FencedInstanceID}, "another member has taken this instance_id: give each host its own; before Kafka 2.7 a broker's restart can cause this too: then restart twg"},
 	{never, []error{kerr.UnsupportedAssignor}, `add uniform to the brokers' group.consumer.assignors, or set group_protocol to "classic"`},
 	{never, []error{kerr.OffsetMetadataTooLarge}, "raise the brokers' offset.metadata.max.bytes"},
 }

@@ -135,7 +135,7 @@ func (r *reader) readBatches(x *run, p *kmsg.FetchResponseTopicPartition, alone 
 	x.doubt = scan.Doubt
 	switch {
 	case scan.Next > x.next:
-		if err != nil && !errors.Is(err, recordbatch.ErrPartial) {
+		if err != nil && !errors.Is(err, recordbatch.ErrPartial) && !errors.Is(err, recordbatch.ErrOldFormat) {
 			r.warn("damaged batch, fetching it again", "", "partition", x.partition().String(), "error", err)
 		}
 		r.advance(x, scan.Next, epochs)
@@ -144,6 +144,8 @@ func (r *reader) readBatches(x *run, p *kmsg.FetchResponseTopicPartition, alone 
 	case doubted:
 	case errors.Is(err, recordbatch.ErrPartial) && !alone:
 		// Other partitions took the room. This one now comes before them.
+	case errors.Is(err, recordbatch.ErrOldFormat):
+		return r.fetchDamaged(x, recordbatch.Behind(p.RecordBatches[whole:], x.next), err)
 	case err != nil:
 		return r.fetchDamaged(x, recordbatch.Behind(p.RecordBatches[whole:], x.next), fmt.Errorf("%w: %w", errDamaged, err))
 	default:
