@@ -80,6 +80,9 @@ type Limits struct {
 	OnlyTopic, OnlyIncarnation string
 	// DropsCursors tells a source that no sink stores its cursors, so nothing should wait for one.
 	DropsCursors bool
+	// CommitsNothing tells a source that the host only looks, as for twg preview or twg reset.
+	// A source that assigns further streams only after commits should assign them all.
+	CommitsNothing bool
 }
 
 // Wants is false for a stream that the host will never start. A source need not

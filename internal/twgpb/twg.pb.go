@@ -2453,9 +2453,11 @@ type Limits struct {
 	OnlyTopic       []byte `protobuf:"bytes,5,opt,name=only_topic,json=onlyTopic,proto3" json:"only_topic,omitempty"`
 	OnlyIncarnation []byte `protobuf:"bytes,6,opt,name=only_incarnation,json=onlyIncarnation,proto3" json:"only_incarnation,omitempty"`
 	// For a source: no sink stores its cursors, so nothing should wait for one.
-	DropsCursors  bool `protobuf:"varint,7,opt,name=drops_cursors,json=dropsCursors,proto3" json:"drops_cursors,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	DropsCursors bool `protobuf:"varint,7,opt,name=drops_cursors,json=dropsCursors,proto3" json:"drops_cursors,omitempty"`
+	// For a source: the host only looks, so no assignment should wait for a commit.
+	CommitsNothing bool `protobuf:"varint,8,opt,name=commits_nothing,json=commitsNothing,proto3" json:"commits_nothing,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Limits) Reset() {
@@ -2533,6 +2535,13 @@ func (x *Limits) GetOnlyIncarnation() []byte {
 func (x *Limits) GetDropsCursors() bool {
 	if x != nil {
 		return x.DropsCursors
+	}
+	return false
+}
+
+func (x *Limits) GetCommitsNothing() bool {
+	if x != nil {
+		return x.CommitsNothing
 	}
 	return false
 }
@@ -9232,7 +9241,7 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\amessage\x18\x04 \x01(\tR\amessage\x12&\n" +
 	"\x06stream\x18\x05 \x01(\v2\x0e.twg.v1.StreamR\x06stream\x12\x10\n" +
 	"\x03run\x18\x06 \x01(\x04R\x03run\x12\x1a\n" +
-	"\bposition\x18\a \x01(\x03R\bposition\"\x86\x02\n" +
+	"\bposition\x18\a \x01(\x03R\bposition\"\xaf\x02\n" +
 	"\x06Limits\x12#\n" +
 	"\rframe_records\x18\x01 \x01(\x03R\fframeRecords\x12\x1f\n" +
 	"\vframe_bytes\x18\x02 \x01(\x03R\n" +
@@ -9243,7 +9252,8 @@ const file_twg_v1_twg_proto_rawDesc = "" +
 	"\n" +
 	"only_topic\x18\x05 \x01(\fR\tonlyTopic\x12)\n" +
 	"\x10only_incarnation\x18\x06 \x01(\fR\x0fonlyIncarnation\x12#\n" +
-	"\rdrops_cursors\x18\a \x01(\bR\fdropsCursors\";\n" +
+	"\rdrops_cursors\x18\a \x01(\bR\fdropsCursors\x12'\n" +
+	"\x0fcommits_nothing\x18\b \x01(\bR\x0ecommitsNothing\";\n" +
 	"\x04Ping\x12\x14\n" +
 	"\x05nonce\x18\x01 \x01(\x04R\x05nonce\x12\x1d\n" +
 	"\n" +

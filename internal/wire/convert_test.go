@@ -47,7 +47,7 @@ func TestConversionsLoseNothing(t *testing.T) {
 	trip(t, epoch, toEpoch, fromEpoch)
 	trip(t, sdk.Span{Stream: people, From: 1, Next: sdk.MaxPosition, Run: 9, Epoch: epoch, CompressedBytes: 4, ExpandedBytes: 5}, toSpan, fromSpan)
 	trip(t, sdk.Cursor{Stream: people, Position: 7, Token: []byte{0, 255}}, toCursor, fromCursor)
-	trip(t, sdk.Limits{FrameRecords: 1, FrameBytes: 2, MaxRecordBytes: 3, ConnectWithin: 4 * time.Millisecond, DropsCursors: true, OnlyTopic: "\xff", OnlyIncarnation: "i"}, toLimits, sure(fromLimits))
+	trip(t, sdk.Limits{FrameRecords: 1, FrameBytes: 2, MaxRecordBytes: 3, ConnectWithin: 4 * time.Millisecond, DropsCursors: true, CommitsNothing: true, OnlyTopic: "\xff", OnlyIncarnation: "i"}, toLimits, sure(fromLimits))
 	trip(t, sdk.Description{Name: "n", Version: "v", Kind: sdk.KindSource, Doc: "d", Schema: []sdk.Attribute{{Name: "a", Type: `["list","string"]`, Required: true, Default: "[]", Sensitive: true, Doc: "x", Public: "u,v"}}}, toDescription, fromDescription)
 	trip(t, sdk.Capabilities{Position: sdk.PositionStore, Origin: sdk.OriginResumable}, toCapabilities, fromCapabilities)
 	trip(t, sdk.Capabilities{Durable: true, Replayable: true, OffsetStore: true, OwnCoverage: true, Fencing: true, Idempotent: true, AppendOnly: true, Shapes: []sdk.Shape{sdk.ShapeRaw, sdk.ShapeTable},

@@ -9,7 +9,8 @@ import (
 
 func toLimits(l sdk.Limits) *twgpb.Limits {
 	return &twgpb.Limits{FrameRecords: int64(l.FrameRecords), FrameBytes: int64(l.FrameBytes), MaxRecordBytes: int64(l.MaxRecordBytes),
-		ConnectMs: l.ConnectWithin.Milliseconds(), OnlyTopic: []byte(l.OnlyTopic), OnlyIncarnation: []byte(l.OnlyIncarnation), DropsCursors: l.DropsCursors}
+		ConnectMs: l.ConnectWithin.Milliseconds(), OnlyTopic: []byte(l.OnlyTopic), OnlyIncarnation: []byte(l.OnlyIncarnation), DropsCursors: l.DropsCursors,
+		CommitsNothing: l.CommitsNothing}
 }
 
 // fromLimits puts the default where the other side named no limit.
@@ -22,6 +23,7 @@ func fromLimits(l *twgpb.Limits) sdk.Limits {
 		OnlyTopic:       string(l.GetOnlyTopic()),
 		OnlyIncarnation: string(l.GetOnlyIncarnation()),
 		DropsCursors:    l.GetDropsCursors(),
+		CommitsNothing:  l.GetCommitsNothing(),
 	}
 }
 

@@ -46,7 +46,11 @@ func (in *inbox) run(number uint64) *run {
 	return in.runs[number-1]
 }
 
-func (in *inbox) Limits() sdk.Limits { return in.options.Limits }
+func (in *inbox) Limits() sdk.Limits {
+	l := in.options.Limits
+	l.CommitsNothing = true
+	return l
+}
 
 func (in *inbox) WaitCredit(ctx context.Context) (int64, error) { return credit, ctx.Err() }
 

@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// together is how many streams are read at a time. More follow while records lack.
+	// together is how many partitions are read at a time, and how many streams a sample is taken from at least.
 	together   = 16
 	unknownEnd = math.MaxInt64
 )
@@ -66,14 +66,13 @@ func (in *inbox) next() (s step) {
 	defer in.mu.Unlock()
 	s.credit, in.spent = in.spent, 0
 	s.drop = in.toDrop()
-	switch {
+	switch t := tallyOf(in.runs); {
 	case in.err != nil:
 		s.finished, s.err = true, in.err
-	case slices.ContainsFunc(in.runs, func(r *run) bool { return !r.done() }):
-	case in.enough() || len(in.waiting) == 0 && !in.expectsStreams():
+	case t.suffices(in.options.Records), t.open+len(in.waiting) == 0 && !in.expectsStreams():
 		s.finished = true
 	default:
-		s.start = in.toStart()
+		s.start = in.toStart(t.open == 0)
 	}
 	return s
 }
@@ -87,22 +86,18 @@ func (in *inbox) toDrop() (numbers []uint64) {
 	return numbers
 }
 
-// toStart takes the first partition of every topic before the second of any.
-func (in *inbox) toStart() (queries []sdk.Query) {
-	slices.SortFunc(in.waiting, func(a, b sdk.Query) int {
+// toStart takes the first partition of every topic at once, since a file may wait for the start of
+// another: a log for its rotations, the last one for the next. Other partitions follow in rounds.
+func (in *inbox) toStart(newRound bool) (queries []sdk.Query) {
+	slices.SortStableFunc(in.waiting, func(a, b sdk.Query) int {
 		return cmp.Or(cmp.Compare(a.Stream.Partition, b.Stream.Partition), cmp.Compare(a.Stream.Topic, b.Stream.Topic))
 	})
-	n := min(together, len(in.waiting))
+	n := 0
+	for n < len(in.waiting) && (in.waiting[n].Stream.Partition == 0 || newRound && n < together) {
+		n++
+	}
 	queries, in.waiting = in.waiting[:n:n], in.waiting[n:]
 	return queries
-}
-
-func (in *inbox) enough() bool {
-	records, size := 0, 0
-	for _, r := range in.runs {
-		records, size = records+len(r.records), size+r.bytes
-	}
-	return records >= in.options.Records || size >= MaxBytes
 }
 
 func (in *inbox) expectsStreams() bool {
@@ -114,8 +109,12 @@ func (in *inbox) expectsStreams() bool {
 func (in *inbox) noteUnresolved(queries []sdk.Query, resolved []sdk.Resolved) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
+	found := map[sdk.Stream]bool{}
+	for _, r := range resolved {
+		found[r.Stream] = true
+	}
 	for _, q := range queries {
-		if !slices.ContainsFunc(resolved, func(r sdk.Resolved) bool { return r.Stream == q.Stream }) {
+		if !found[q.Stream] {
 			in.notes = append(in.notes, fmt.Sprintf("%s/%d was not read: the source cannot say where it begins.", q.Stream.Topic, q.Stream.Partition))
 		}
 	}
@@ -124,9 +123,10 @@ func (in *inbox) noteUnresolved(queries []sdk.Query, resolved []sdk.Resolved) {
 func (in *inbox) begin(resolved []sdk.Resolved) (starts []sdk.Start) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
+	room := roomOfEach(resolved)
 	for _, r := range resolved {
 		label := fmt.Sprintf("%s/%d", in.options.Hide(r.Stream.Topic), r.Stream.Partition)
-		in.runs = append(in.runs, &run{label: label, topic: r.Stream.Topic, next: r.Position, end: unknownEnd, wanted: in.options.Records, room: MaxBytes / len(resolved)})
+		in.runs = append(in.runs, &run{label: label, topic: r.Stream.Topic, next: r.Position, end: unknownEnd, wanted: in.options.Records, room: room})
 		starts = append(starts, sdk.Start{Stream: r.Stream, Run: uint64(len(in.runs)), Position: r.Position})
 	}
 	return starts
@@ -148,18 +148,4 @@ func (in *inbox) sample() *Sample {
 		s.Notes[i] = in.options.Hide(note)
 	}
 	return s
-}
-
-// shares deals out a number of records evenly, as far as the runs have them.
-func shares(runs []*run, left int) []int {
-	counts := make([]int, len(runs))
-	for dealt := true; dealt; {
-		dealt = false
-		for i, r := range runs {
-			if left > 0 && counts[i] < len(r.records) {
-				counts[i], left, dealt = counts[i]+1, left-1, true
-			}
-		}
-	}
-	return counts
 }

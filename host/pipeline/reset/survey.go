@@ -33,7 +33,7 @@ const (
 func Survey(ctx context.Context, source sdk.Source, store sdk.OffsetStore, limits sdk.Limits, wanted func(sdk.Stream) bool, goal Goal) ([]Offer, error) {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
-	limits.MaxRecordBytes = max(limits.MaxRecordBytes, maxRecordBytes)
+	limits.MaxRecordBytes, limits.CommitsNothing = max(limits.MaxRecordBytes, maxRecordBytes), true
 	l := &listener{store: store, limits: limits, wanted: wanted, fail: fail, news: make(chan struct{}, 1), streams: map[sdk.Stream]sdk.Assignment{}}
 	reader, err := source.Open(ctx, l)
 	if err != nil {

@@ -3,6 +3,7 @@ package source
 import (
 	"context"
 	"log/slog"
+	"math"
 	"os"
 	"sync"
 
@@ -46,6 +47,9 @@ func (s *Source) open(set *Settings, log *slog.Logger, ev sdk.Events) *reader {
 		set: set, log: log, events: ev, limits: ev.Limits(), table: newTable(ev.Limits().Wants),
 		dirs: newDirCache(set, s.readDir), mostHeld: s.mostHeld, quantum: s.quantum, openFile: s.openFile, mountOf: s.mountOf,
 		lookAgain: make(chan struct{}, 1), cancel: cancel,
+	}
+	if r.limits.CommitsNothing {
+		r.mostHeld = math.MaxInt // no stream would ever make room
 	}
 	r.root = newRoot(set, func(dir string) ([]os.DirEntry, error) { r.pulse.beat(); return s.readDir(dir) })
 	r.template, _ = parseTemplate(set.RotatedName, set.Pattern) // Configure has checked it
