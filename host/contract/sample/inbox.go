@@ -23,6 +23,8 @@ type inbox struct {
 	spent   int64
 	notes   []string
 	err     error
+	// narrowed: runs were given up, since earlier ones suffice.
+	narrowed bool
 }
 
 func (in *inbox) locked(f func()) {

@@ -34,22 +34,29 @@ func (r *run) done() bool {
 func (r *run) take(f frame.View, span sdk.Span) {
 	for i := 0; i < f.NumRecords() && !r.done(); i++ {
 		if f.Stream(f.StreamIndex(i)) == span.Stream {
-			record, size := copyOf(f, i)
+			record := copyOf(f, i)
 			r.records = append(r.records, Record{Record: record, Stream: span.Stream, Where: fmt.Sprintf("%s position %d", r.label, record.Position)})
-			r.bytes += size
+			r.bytes += sizeOf(record)
 		}
 	}
 	r.next = span.Next
 }
 
-func copyOf(f frame.View, row int) (r frame.Record, size int) {
+func copyOf(f frame.View, row int) (r frame.Record) {
 	f.Record(row, &r)
 	r.Key, r.Value = bytes.Clone(r.Key), bytes.Clone(r.Value)
 	for i, h := range r.Headers {
 		r.Headers[i].Value = bytes.Clone(h.Value)
+	}
+	return r
+}
+
+func sizeOf(r frame.Record) int {
+	size := len(r.Key) + len(r.Value)
+	for _, h := range r.Headers {
 		size += len(h.Value)
 	}
-	return r, size + len(r.Key) + len(r.Value)
+	return size
 }
 
 // step is what to ask of the source next.
@@ -65,11 +72,12 @@ func (in *inbox) next() (s step) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	s.credit, in.spent = in.spent, 0
+	t := in.narrow()
 	s.drop = in.toDrop()
-	switch t := tallyOf(in.runs); {
+	switch {
 	case in.err != nil:
 		s.finished, s.err = true, in.err
-	case t.suffices(in.options.Records), t.open+len(in.waiting) == 0 && !in.expectsStreams():
+	case t.open == 0 && t.suffices(in.options.Records), t.open+len(in.waiting) == 0 && !in.expectsStreams():
 		s.finished = true
 	default:
 		s.start = in.toStart(t.open == 0)
@@ -123,10 +131,9 @@ func (in *inbox) noteUnresolved(queries []sdk.Query, resolved []sdk.Resolved) {
 func (in *inbox) begin(resolved []sdk.Resolved) (starts []sdk.Start) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	room := roomOfEach(resolved)
 	for _, r := range resolved {
 		label := fmt.Sprintf("%s/%d", in.options.Hide(r.Stream.Topic), r.Stream.Partition)
-		in.runs = append(in.runs, &run{label: label, topic: r.Stream.Topic, next: r.Position, end: unknownEnd, wanted: in.options.Records, room: room})
+		in.runs = append(in.runs, &run{label: label, topic: r.Stream.Topic, next: r.Position, end: unknownEnd, wanted: in.options.Records, room: MaxBytes})
 		starts = append(starts, sdk.Start{Stream: r.Stream, Run: uint64(len(in.runs)), Position: r.Position})
 	}
 	return starts
@@ -138,6 +145,9 @@ func (in *inbox) sample() *Sample {
 	s := &Sample{Notes: in.notes}
 	for i, n := range shares(in.runs, in.options.Records) {
 		s.Records = append(s.Records, in.runs[i].records[:n]...)
+	}
+	if in.narrowed {
+		s.note("Only the first %d files or partitions with records were sampled.", tallyOf(in.runs).filled)
 	}
 	for _, t := range in.topics {
 		if t.Presence != sdk.TopicThere {
