@@ -3,6 +3,7 @@
 package sink
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/twg-io/twg/sdk"
@@ -89,4 +90,41 @@ func TestTypedLastRowIsFoundWhileItLeavesTheDefaultPartition(t *testing.T) {
 	h.write(0, puts(0, 5)...)
 	r.query("delete from _twg.coverage")
 	r.wantEndBehind(moveOutOfDefault, h.sink, sdk.LaneRows, 5)
+}
+
+// A lock on each of thousands of partitions would overflow the server's lock table.
+func TestTypedLastRowLeavesThePartitionsOfOtherTopicsAlone(t *testing.T) {
+	r := newTypedRig(t, "append")
+	r.table, r.set = "model", `,"statement_timeout":"5s"`
+	r.start()
+	r.table = "orders"
+	r.query(`create table $T (like model) partition by list (_twg_topic);
+		create table other partition of $T for values in ('other'); create table rest partition of $T default`)
+	h := r.start(streamA)
+	h.write(0, puts(0, 5)...)
+	r.query("delete from _twg.coverage")
+	r.query("begin; lock table other")
+	got, err := h.sink.Coverage(t.Context(), sdk.LaneRows, []sdk.Stream{streamA})
+	if r.query("commit"); err != nil || got[0].Set.End() != 5 {
+		t.Errorf("%v, %v", got, err)
+	}
+}
+
+func TestTypedLastRowIsFoundBehindAChangeOfASubpartition(t *testing.T) {
+	t.Parallel()
+	for name, change := range map[string]string{
+		"moved": strings.ReplaceAll(moveOutOfDefault, "alter table $T", "alter table middle"),
+		"split": `alter table middle detach partition rest; create table low partition of middle for values from (0) to (10);
+			insert into middle table rest; drop table rest`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newPartitionedTypedRig(t, "append")
+			r.query(`drop table rest; create table middle partition of $T for values from (0) to (20) partition by range (id);
+				create table rest partition of middle default`)
+			h := r.start(streamA)
+			h.write(0, puts(0, 5)...)
+			r.query("delete from _twg.coverage")
+			r.wantEndBehind(change, h.sink, sdk.LaneRows, 5)
+		})
+	}
 }
