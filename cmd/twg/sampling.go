@@ -94,6 +94,9 @@ func (c *sampleFlags) fromSource(ctx context.Context, a *app, file *config.Confi
 	if ctx.Err() != nil {
 		return nil, errInterrupted
 	}
+	if err == nil {
+		s.Delimiter = sample.HeadlessDelimiter(source.Describe().Name, settings)
+	}
 	return s, shown(exitEnvironment, file.Secrets, "read from "+plugin, err)
 }
 

@@ -2,6 +2,7 @@ package infer
 
 import (
 	"encoding/json"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -18,7 +19,10 @@ func (r *Result) csvDelimiter(s *sample.Sample) (delimiter string, isCSV bool) {
 	if hasHeader(s) {
 		return s.Delimiter, true
 	}
-	if delimiter = headlessDelimiter(valuesOf(s)); delimiter != "" {
+	if delimiter = s.Delimiter; delimiter == "" {
+		delimiter = headlessDelimiter(valuesOf(s))
+	}
+	if delimiter != "" {
 		r.guess("", `Taken for CSV without a header. A column that you rename needs its number, as in from = "/column_1".`)
 	}
 	return delimiter, delimiter != ""
@@ -28,14 +32,15 @@ func hasHeader(s *sample.Sample) bool {
 	return slices.ContainsFunc(s.Records, func(r sample.Record) bool { return r.Columns() != nil })
 }
 
-// headlessDelimiter is the one that cuts all records alike, into the most fields.
+// headlessDelimiter is the one that cuts all records alike, into the most fields. Lines of text are often
+// cut alike too, but seldom so that a number is left by itself.
 func headlessDelimiter(records [][]byte) (best string) {
 	if len(records) == 0 || slices.ContainsFunc(records, likeJSON) {
 		return ""
 	}
 	most := fewestFields - 1
 	for _, d := range []string{",", ";", "\t", "|"} {
-		if n := width(records[0], d); n > most && all(records, func(r []byte) bool { return width(r, d) == n }) {
+		if n := width(records[0], d); n > most && all(records, func(r []byte) bool { return width(r, d) == n }) && hasNumber(records, d) {
 			best, most = d, n
 		}
 	}
@@ -45,6 +50,15 @@ func headlessDelimiter(records [][]byte) (best string) {
 func width(record []byte, delimiter string) int {
 	fields, _ := value.CutRecord(string(record), delimiter)
 	return len(fields)
+}
+
+var bareNumber = regexp.MustCompile(`^-?\d+([.,]\d+)?$`)
+
+func hasNumber(records [][]byte, delimiter string) bool {
+	return slices.ContainsFunc(records, func(r []byte) bool {
+		fields, _ := value.CutRecord(string(r), delimiter)
+		return slices.ContainsFunc(fields, bareNumber.MatchString)
+	})
 }
 
 func likeJSON(record []byte) bool {

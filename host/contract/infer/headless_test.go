@@ -25,6 +25,10 @@ func TestUnreadableSampleGetsAdvice(t *testing.T) {
 	for _, c := range []struct{ header, records, advice string }{
 		{"", "10:00:00,123 started\n10:00:01,456 stopped", `format = "string"`},
 		{"", "one, two, three\none, two, three, four", `format = "string"`},
+		{"", "2026-01-31 10:00:00,123 INFO done, in 7 ms", `format = "string"`},
+		{"", `10.0.0.1 "GET / HTTP/1.1" 200 "Mozilla/5.0 (Windows NT 10.0; Win64; x64)"`, `format = "string"`},
+		{"", `10:00:00 stdout F {"a":1,"b":2,"c":3}`, `format = "string"`},
+		{"", "cpu,host=a usage=1,idle=3 1700000000", `format = "string"`},
 		{"", `{"a":1,"b":2,"c":NaN}`, ""},
 		{"0,LOG,0", "0,ERROR,0", "header = false"},
 	} {

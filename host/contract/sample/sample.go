@@ -16,7 +16,7 @@ const MaxBytes = 64 << 20
 // Sample is some records, grouped by stream.
 type Sample struct {
 	Records []Record
-	// Delimiter is that of a CSV file.
+	// Delimiter is that of a CSV file, or of a source that reads CSV without a header.
 	Delimiter string
 	// Notes say what was assumed or left out in reading.
 	Notes []string

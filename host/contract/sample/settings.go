@@ -24,6 +24,19 @@ func Detach(plugin string, s sdk.Settings) (sdk.Settings, error) {
 	return sdk.NewSettings(text), err
 }
 
+// HeadlessDelimiter is empty unless the settings say that the records are CSV without a header.
+func HeadlessDelimiter(plugin string, s sdk.Settings) string {
+	set := struct {
+		Format    string `json:"format"`
+		Delimiter string `json:"delimiter"`
+		Header    bool   `json:"header"`
+	}{Delimiter: ",", Header: true}
+	if plugin != "file-source" || json.Unmarshal(s.JSON(), &set) != nil || set.Format != "csv" || set.Header {
+		return ""
+	}
+	return set.Delimiter
+}
+
 func leaveGroup(set map[string]json.RawMessage) {
 	for _, name := range []string{"group", "instance_id", "adopt_offsets"} {
 		delete(set, name)
