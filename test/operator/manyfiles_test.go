@@ -28,7 +28,8 @@ func TestALogWithManyRotationsIsSampled(t *testing.T) {
 		w.append(fmt.Sprint("a.log.", i), order(i, 1)+"\n")
 	}
 	w.append("a.log", `{"live":true}`+"\n")
-	w.sh("twg contract infer all.hcl", 0, `column "live"`)
+	w.append("b.log", `{"next":true}`+"\n")
+	w.sh("twg contract infer all.hcl", 0, `column "live"`, `column "next"`)
 }
 
 // A running host is given 4,096 files at a time.
