@@ -39,7 +39,10 @@ func newWriterName() string {
 // TempIn creates a temporary file in a directory that need not be a log.
 func TempIn(dir disk.Dir) (*Temp, error) { return (&temps{dir: dir, writer: newWriterName()}).Temp() }
 
-// Temp creates a file that no reader sees. Another process that opens the log
+// mostRivals is how many processes may open a log at one moment.
+const mostRivals = 64
+
+// Temp creates a file that no reader sees. Each process that opens the log
 // just then may take it for a dead one's; the next name has better luck.
 func (t *temps) Temp() (*Temp, error) {
 	for try := 0; ; try++ {
@@ -48,7 +51,7 @@ func (t *temps) Temp() (*Temp, error) {
 		if err == nil {
 			return &Temp{dir: t.dir, name: name, file: f}, nil
 		}
-		if !errors.Is(err, syscall.EWOULDBLOCK) && !errors.Is(err, fs.ErrNotExist) || try == 2 {
+		if !errors.Is(err, syscall.EWOULDBLOCK) && !errors.Is(err, fs.ErrNotExist) || try == mostRivals {
 			return nil, err
 		}
 	}
