@@ -16,13 +16,14 @@ import (
 const pruneRows = 50_000
 
 // Prune deletes rows from the beginning of streams, and raises the raw floor in
-// the transaction that deletes them. What was done before an error stays done.
-func (st *Store) Prune(ctx context.Context, conn *pgx.Conn, ps []sdk.Prune, dryRun bool) ([]sdk.Pruned, error) {
+// the transaction that deletes them. What was done before an error stays done, and is returned.
+// Each transaction commits only if check, which may use conn, still trusts the table.
+func (st *Store) Prune(ctx context.Context, conn *pgx.Conn, ps []sdk.Prune, dryRun bool, check func(context.Context) error) ([]sdk.Pruned, error) {
 	out := make([]sdk.Pruned, len(ps))
 	for i, p := range ps {
 		var err error
-		if out[i], err = st.pruneStream(ctx, conn, p, dryRun); err != nil {
-			return nil, fmt.Errorf("prune %s below %d, at %d: %w", p.Stream, p.Below, out[i].RawFloor, err)
+		if out[i], err = st.pruneStream(ctx, conn, p, dryRun, check); err != nil {
+			return out, fmt.Errorf("prune %s below %d, at %d: %w", p.Stream, p.Below, out[i].RawFloor, err)
 		}
 	}
 	return out, nil
@@ -37,9 +38,10 @@ type pruner struct {
 	below  int64     // never above raw's first hole
 	older  time.Time // zero: any
 	dryRun bool
+	check  func(context.Context) error
 }
 
-func (st *Store) pruneStream(ctx context.Context, conn *pgx.Conn, p sdk.Prune, dryRun bool) (sdk.Pruned, error) {
+func (st *Store) pruneStream(ctx context.Context, conn *pgx.Conn, p sdk.Prune, dryRun bool, check func(context.Context) error) (sdk.Pruned, error) {
 	out := sdk.Pruned{Stream: p.Stream}
 	found, err := st.find(ctx, conn, []sdk.Stream{p.Stream}, noLock)
 	if err != nil {
@@ -54,7 +56,7 @@ func (st *Store) pruneStream(ctx context.Context, conn *pgx.Conn, p sdk.Prune, d
 		return out, err
 	}
 	out.RawFloor = s.floor
-	pr := &pruner{st: st, id: s.id, stream: p.Stream, prefix: rawread.Prefix(p.Stream), below: min(p.Below, sets[s.id].FirstHole()), older: p.OlderThan, dryRun: dryRun}
+	pr := &pruner{st: st, id: s.id, stream: p.Stream, prefix: rawread.Prefix(p.Stream), below: min(p.Below, sets[s.id].FirstHole()), older: p.OlderThan, dryRun: dryRun, check: check}
 	for out.RawFloor < pr.below {
 		c, err := pr.piece(ctx, conn, out.RawFloor)
 		if err != nil {
@@ -80,22 +82,28 @@ func (p *pruner) piece(ctx context.Context, conn *pgx.Conn, floor int64) (c piec
 		if _, err := tx.Exec(ctx, rawread.ByKey+"; "+p.st.LockSQL(), pgx.QueryExecModeSimpleProtocol); err != nil {
 			return err
 		}
-		if c, err = p.next(ctx, tx, floor); err != nil || c.floor <= floor || p.dryRun {
-			return err
+		if c, err = p.next(ctx, tx, floor); err == nil && c.floor > floor && !p.dryRun {
+			c.rows, err = p.delete(ctx, tx, floor, c.floor)
 		}
-		tag, err := tx.Exec(ctx, "delete from "+p.st.table.SQL+" r where "+rowsOfStream, p.args(floor, c.floor)...)
 		if err != nil {
 			return err
 		}
-		c.rows = tag.RowsAffected()
-		faultpoint.Hit("prune")
-		_, err = tx.Exec(ctx, "update "+p.st.t.streams+" set raw_floor = greatest(raw_floor, $2) where id = $1", p.id, c.floor)
-		return err
+		return p.check(ctx) // last, since no lock keeps a partition from being attached
 	})
 	if err == nil && !p.dryRun {
 		faultpoint.Hit("prune") // a second time: between two transactions
 	}
 	return c, err
+}
+
+func (p *pruner) delete(ctx context.Context, tx pgx.Tx, from, next int64) (rows int64, _ error) {
+	tag, err := tx.Exec(ctx, "delete from "+p.st.table.SQL+" r where "+rowsOfStream, p.args(from, next)...)
+	if err != nil {
+		return 0, err
+	}
+	faultpoint.Hit("prune")
+	_, err = tx.Exec(ctx, "update "+p.st.t.streams+" set raw_floor = greatest(raw_floor, $2) where id = $1", p.id, next)
+	return tag.RowsAffected(), err
 }
 
 const rowsOfStream = `r."_twg_record_id" between $1 and $2 and r."cluster" = $3 and r."topic" = $4 and r."incarnation" = $5 and r."partition" = $6`

@@ -3,6 +3,7 @@
 package sink
 
 import (
+	"context"
 	"fmt"
 	"testing"
 	"time"
@@ -49,7 +50,7 @@ func TestAPruneBehindAChangeSparesYoungRows(t *testing.T) {
 		r.open(s).deliver(span(r.t, r.acquire(s, "one", streamA)[0], 0, 10))
 		o := s.raw.conn
 		r.fatal(r.behind(change, func() error {
-			_, err := o.store.Prune(r.t.Context(), o.conn, []sdk.Prune{{Stream: streamA, Below: 10, OlderThan: time.UnixMilli(3)}}, false)
+			_, err := o.store.Prune(r.t.Context(), o.conn, []sdk.Prune{{Stream: streamA, Below: 10, OlderThan: time.UnixMilli(3)}}, false, func(context.Context) error { return nil })
 			return err
 		}))
 		r.want("select count(*), (select max(raw_floor) from _twg.streams) from raw", "7|3")
@@ -136,3 +137,23 @@ func TestAReplayBehindAChangeOfADetachedPartitionGivesAllRowsOrNothing(t *testin
 		})
 	}
 }
+
+// Attached again, the partition is no longer looked at as a detached one, and the snapshot is too old for its rows.
+func TestAReplayNoticesAPartitionThatIsRewrittenAndAttachedMeanwhile(t *testing.T) {
+	t.Parallel()
+	halved, s := newHalvedRig(t)
+	r := &typedRig{rig: halved, conn: halved.connect()}
+	r.query("alter table raw detach partition odd;" + pauseAtCoverage)
+	_, err := s.Replay(t.Context(), sdk.Window{Stream: streamB, Next: 1}, nil)
+	r.fatal(err)
+	const change = `select pg_advisory_xact_lock(99); alter table odd add n serial; alter table odd drop n;
+		alter table raw attach partition odd for values with (modulus 2, remainder 1)`
+	var rows int
+	if err := r.behind(change, func() (err error) { rows, err = countReplayed(t, s); return err }); rows != 40 || err != nil {
+		t.Errorf("%d of 40 rows: %v", rows, err)
+	}
+}
+
+// pauseAtCoverage has a role that does not own the store wait for advisory lock 99, with its snapshot taken.
+const pauseAtCoverage = `alter table _twg.coverage enable row level security;
+	create policy pause on _twg.coverage using (pg_advisory_xact_lock_shared(99) is not null)`

@@ -4,8 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/twg-io/twg/plugins/postgres/pgdial"
-	"github.com/twg-io/twg/plugins/postgres/rawtable"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -109,26 +107,4 @@ func (s *Sink) CompleteWindows(ctx context.Context, completions []sdk.WindowComp
 // CompleteWindow implements sdk.RecoveryStore.
 func (s *Sink) CompleteWindow(ctx context.Context, c sdk.WindowCompletion) error {
 	return s.call(ctx, &s.lanes, func(o *opened) error { return o.store.CompleteWindow(ctx, o.conn, c) })
-}
-
-// Prune implements sdk.RecoveryStore. It has a connection of its own: it may
-// take long, and nothing waits for it.
-func (s *Sink) Prune(ctx context.Context, p []sdk.Prune, dryRun bool) ([]sdk.Pruned, error) {
-	cfg, err := s.config()
-	if err != nil {
-		return nil, err
-	} else if cfg.typed != nil {
-		return nil, errTyped
-	}
-	o, err := cfg.open(ctx)
-	if err != nil {
-		return nil, err
-	}
-	defer pgdial.Discard(o.conn)
-	defer cfg.dial.Watch(ctx, o.conn)()
-	if err := o.checkWhole(ctx, rawtable.Select, rawtable.Delete); err != nil {
-		return nil, err
-	}
-	pruned, err := o.store.Prune(ctx, o.conn, p, dryRun)
-	return pruned, advise(err)
 }
