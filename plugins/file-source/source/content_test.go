@@ -186,6 +186,21 @@ func TestNotFollowed(t *testing.T) {
 	h.await("b.gz", "three")
 }
 
+func TestASampleOfATopicThatNoFileHasEndsAtOnce(t *testing.T) {
+	dir := t.TempDir()
+	put(t, dir, "a.log", "one\n")
+	put(t, dir, "b.log", "two\n")
+	h := newHost(t)
+	h.limits.CommitsNothing, h.limits.OnlyTopic = true, "b.log"
+	h.open(dir, `,"follow":false`).await("b.log", "two")
+	h.close()
+	h.limits.OnlyTopic = "logs/b.log"
+	err := h.open(dir, `,"follow":false`).awaitFailure()
+	if want := `has the topic "logs/b.log"; topics look like "a.log"`; !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want %s", err, want)
+	}
+}
+
 func TestNDJSON(t *testing.T) {
 	dir := t.TempDir()
 	put(t, dir, "a", "\xef\xbb\xbf{\"id\":\"a\"}\n \r\n\n{\"id\": 7, \"x\":1 }\n{\"id\":null}\n{}\nno json\n{\"id\":{\"b\":[1]}}\n")

@@ -47,7 +47,28 @@ func (s *scanner) explainNothing() error {
 		name := slices.Min(slices.Collect(maps.Keys(s.places)))
 		s.table.add(&file{stream: s.stream(strings.ToValidUTF8(name, "?"), "empty"), path: s.root.join(name), placeholder: true})
 	}
+	return s.checkTopic()
+}
+
+// checkTopic keeps a sample from waiting for a topic that no later look can bring.
+func (s *scanner) checkTopic() error {
+	wanted := s.limits.OnlyTopic
+	if wanted == "" || !s.limits.CommitsNothing || s.set.Follow {
+		return nil
+	}
+	if topics := s.table.topics(); len(topics) > 0 && !slices.Contains(topics, wanted) {
+		return sdk.Errorf(sdk.KindFatal, "list files of "+s.set.Path, "no file with records has the topic %q; topics look like %q", wanted, slices.Min(topics))
+	}
 	return nil
+}
+
+func (t *table) topics() (names []string) {
+	t.locked(func() {
+		for s := range t.streams {
+			names = append(names, s.Topic)
+		}
+	})
+	return names
 }
 
 func (s *scanner) whyNothing() string {
