@@ -150,46 +150,6 @@ type Stream struct {
 	Holes int64 `json:"holes"`
 }
 
-// Lane is a snapshot of a secondary. Counters start with the process.
-type Lane struct {
-	Name string `json:"name"`
-	// Live and Recovers are which halves of the work this host does.
-	Live     bool  `json:"live"`
-	Recovers bool  `json:"recovers"`
-	Open     bool  `json:"open"`
-	Failed   Fault `json:"failed,omitzero"` // of the live lane
-	// RecoveryFailed is why the latest recovery attempt failed.
-	RecoveryFailed Fault `json:"recovery_failed,omitzero"`
-	// Unreached is true while recovery waits for the sink's first answer.
-	Unreached bool `json:"unreached,omitempty"`
-
-	// These are empty without a live lane. Latency is the time from sending a batch to
-	// its last receipt, in seconds.
-	Latency      Histogram `json:"latency"`
-	BatchBytes   Histogram `json:"batch_bytes"`
-	BatchRecords Histogram `json:"batch_records"`
-
-	BufferedBytes int64 `json:"buffered_bytes"`
-	Delivered     int64 `json:"delivered"`
-	ShedBatches   int64 `json:"shed_batches"`
-	ShedRows      int64 `json:"shed_rows"`
-	SetAside      int64 `json:"set_aside"`
-	GivenUp       int64 `json:"given_up"`
-	Restarts      int64 `json:"restarts"`
-
-	// Looked is when recovery last computed the backlog. While it is zero, the following
-	// fields are unknown.
-	Looked         time.Time `json:"looked,omitzero"`
-	BacklogWindows int64     `json:"backlog_windows"`
-	// Unclaimed counts the windows that no host is working on. LivePositions are missing
-	// above the live floor: in flight, or in unassigned streams.
-	Unclaimed        int64 `json:"unclaimed_windows"`
-	LivePositions    int64 `json:"live_positions"`
-	BacklogPositions int64 `json:"backlog_positions"`
-	Rebuilt          int64 `json:"rebuilt"`
-	Unrecoverable    int64 `json:"unrecoverable"`
-}
-
 // Plugin is one plugin process.
 type Plugin struct {
 	Name string `json:"name"`
@@ -201,59 +161,6 @@ type Plugin struct {
 	// Last is why the last process ended.
 	Last string `json:"last,omitempty"`
 }
-
-// Flow is the state of flow control.
-type Flow struct {
-	// Budget in bytes: what may be held, what is held or given out to the source,
-	// and what is held. Saturation is Used as a part of LimitBytes, from 0 to 1.
-	BudgetBytes int64   `json:"budget_bytes"`
-	Granted     int64   `json:"granted_bytes"`
-	Used        int64   `json:"used_bytes"`
-	Saturation  float64 `json:"saturation"`
-	// LimitBytes is the effective budget, which is lower during warm-up and under
-	// pressure. Expansion is the expected budget use per byte of credit.
-	LimitBytes int64   `json:"limit_bytes"`
-	Expansion  float64 `json:"expansion"`
-	// MemoryIgnored means that high memory use is ignored because little data is held.
-	// Fill is the fraction of the budget queued for the sink.
-	MemoryIgnored bool    `json:"memory_ignored"`
-	Fill          float64 `json:"channel_fill"`
-	// Paused: the source reads nothing. StateChanges counts changes of
-	// Backpressure, WriteFailures the gating sink's in a row.
-	Paused        bool  `json:"paused"`
-	StateChanges  int64 `json:"state_changes"`
-	WriteFailures int   `json:"write_failures"`
-	// WarmUp: not all of the budget is given out yet.
-	WarmUp bool `json:"warm_up"`
-	// Backpressure is one of BackpressureStates, Stuck one of StuckLevels; empty:
-	// not known, and neither are WarmUp and SinkBottleneck.
-	Backpressure string `json:"backpressure,omitempty"`
-	Stuck        string `json:"stuck,omitempty"`
-	// StuckSince is when Stuck was last none.
-	StuckSince time.Time `json:"stuck_since,omitzero"`
-	// SinkBottleneck: records keep waiting for the sink while memory is low.
-	SinkBottleneck bool `json:"sink_bottleneck"`
-}
-
-// BackpressureStates and StuckLevels list all values in order.
-var (
-	BackpressureStates = []string{"normal", "degraded", "critical", "recovery"}
-	StuckLevels        = []string{"none", "warn", "unhealthy", "exit"}
-)
-
-// Known reports whether recovery has computed the secondary's backlog.
-func (l *Lane) Known() bool { return l.Recovers && !l.Looked.IsZero() }
-
-// Machine reports whether the pipeline has a backpressure machine.
-func (f *Flow) Machine() bool { return f.Backpressure != "" }
-
-// IsStuck reports whether the level calls for restarting the host.
-func (f *Flow) IsStuck() bool { return f != nil && isBad(f.Stuck) }
-
-// Hangs reports the same of the pipeline's loop.
-func (p *Pipeline) Hangs() bool { return isBad(p.Hang) }
-
-func isBad(level string) bool { return level == "unhealthy" || level == "exit" }
 
 // Uncommitted returns when the oldest uncommitted record began waiting, or zero if
 // there is none.
