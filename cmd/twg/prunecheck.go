@@ -12,31 +12,56 @@ import (
 // one has lost since it confirmed it is in raw only. unanswered judges a failure.
 // It returns the store to go by.
 func (f *storeFile) checkSecondaries(ctx context.Context, p *checkedPipeline, store sdk.RecoveryStore, unanswered func(sink string, err error) error) (sdk.RecoveryStore, error) {
-	view := store
+	q, err := f.startInquiry(ctx, p, store)
+	if err != nil {
+		return nil, err
+	}
+	return q.view, q.ask(ctx, unanswered)
+}
+
+// inquiry has the running secondaries that can say what they hold.
+type inquiry struct {
+	f           *storeFile
+	p           *checkedPipeline
+	store, view sdk.RecoveryStore
+	lanes       []string
+	checks      []recovery.Check // as lanes
+}
+
+func (f *storeFile) startInquiry(ctx context.Context, p *checkedPipeline, store sdk.RecoveryStore) (*inquiry, error) {
+	q := &inquiry{f: f, p: p, store: store, view: store}
 	for _, s := range p.sinksThat(func(s checkedSink) bool { return p.Follows(s.Sink) && s.plugin.caps.OwnCoverage }) {
 		switch sink, err := f.launcher.sink(ctx, s.plugin); {
 		case errors.Is(err, errNoLake):
 			f.log.Warn("a secondary sink counts as empty for this command", "sink", s.Name, "reason", err)
-			view = withEmptyLane{view, s.Name}
+			q.view = withEmptyLane{q.view, s.Name}
 		case err != nil:
 			return nil, cannotRun(p, s.plugin, err)
 		default:
-			if err := f.checkSecondary(ctx, p, store, s, sink, unanswered); err != nil {
-				return nil, err
-			}
+			check := recovery.Checker(store, s.Name, sink, s.plugin.caps, func(text string) { f.log.Error("ALARM: " + text) })
+			q.lanes, q.checks = append(q.lanes, s.Name), append(q.checks, check)
 		}
 	}
-	return view, nil
+	return q, nil
 }
 
-func (f *storeFile) checkSecondary(ctx context.Context, p *checkedPipeline, store sdk.RecoveryStore, s checkedSink, sink sdk.Sink, unanswered func(string, error) error) error {
+// ask corrects the store by what each secondary says.
+func (q *inquiry) ask(ctx context.Context, unanswered func(sink string, err error) error) error {
+	for i, lane := range q.lanes {
+		if err := q.f.checkSecondary(ctx, q.p, q.store, q.checks[i], func(err error) error { return unanswered(lane, err) }); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (f *storeFile) checkSecondary(ctx context.Context, p *checkedPipeline, store sdk.RecoveryStore, check recovery.Check, unanswered func(error) error) error {
 	if err := f.read(ctx, p, func(ctx context.Context) error { // or the secondary would be blamed for raw's failure
 		_, _, err := sdk.ListStreams(ctx, store, sdk.StreamQuery{Limit: 1})
 		return err
 	}); err != nil {
 		return err
 	}
-	check := recovery.Checker(store, s.Name, sink, s.plugin.caps, func(text string) { f.log.Error("ALARM: " + text) })
 	limited, cancel := f.limited(ctx)
 	defer cancel()
 	switch _, err := check(limited); {
@@ -44,7 +69,7 @@ func (f *storeFile) checkSecondary(ctx context.Context, p *checkedPipeline, stor
 	case ctx.Err() != nil:
 		return errInterrupted
 	default:
-		if err := unanswered(s.Name, err); err != nil {
+		if err := unanswered(err); err != nil {
 			return &exitError{exitEnvironment, f.about(p, err)}
 		}
 	}

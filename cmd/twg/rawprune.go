@@ -64,14 +64,38 @@ func (c *rawPruneCmd) limits(now time.Time) (below int64, older time.Time, err e
 	return below, older, nil
 }
 
-func (c *rawPruneCmd) check(ctx context.Context, f *storeFile, p *checkedPipeline, store sdk.RecoveryStore) (sdk.RecoveryStore, error) {
-	return f.checkSecondaries(ctx, p, store, func(sink string, err error) error {
+// check asks the secondaries, unless the flags say not to.
+func (c *rawPruneCmd) check(ctx context.Context, f *storeFile, p *checkedPipeline, store sdk.RecoveryStore) (*inquiry, error) {
+	if c.Unchecked {
+		return &inquiry{f: f, p: p, store: store, view: store}, nil
+	}
+	q, err := f.startInquiry(ctx, p, store)
+	if err != nil {
+		return nil, err
+	}
+	return q, q.ask(ctx, func(sink string, err error) error {
 		if c.EvenIfMissing {
 			f.log.Warn("a secondary sink does not say what it holds; what it has lost is not counted", "sink", sink, "error", err)
 			return nil
 		}
 		return fmt.Errorf("nothing was deleted, since secondary sink %q does not say what it holds: %w; make sure it is reachable, or add --unchecked to go by what it has confirmed", sink, err)
 	})
+}
+
+// prune watches the secondaries meanwhile, if it relies on them.
+func (c *rawPruneCmd) prune(ctx context.Context, q *inquiry, s *standing, asked []sdk.Prune) (done []sdk.Pruned, err error) {
+	prune := func(ctx context.Context) (err error) {
+		if done, err = q.view.Prune(ctx, asked, c.DryRun); err != nil {
+			return q.f.about(q.p, fmt.Errorf("prune sink %q: %w; what was deleted before stays deleted, and the same command goes on", q.p.gate().Name, err))
+		}
+		return nil
+	}
+	if c.DryRun || c.EvenIfMissing || len(q.lanes) == 0 {
+		err = prune(ctx)
+	} else {
+		err = watched(ctx, prune, pruneWatch{q, s, asked}.look)
+	}
+	return done, err
 }
 
 func (c *rawPruneCmd) Run(ctx context.Context, a *app) error {
@@ -96,14 +120,13 @@ func (c *rawPruneCmd) Run(ctx context.Context, a *app) error {
 	if c.DryRun {
 		store = draftOf(store)
 	}
-	if !c.Unchecked {
-		if store, err = c.check(ctx, f, p, store); err != nil {
-			return err
-		}
+	q, err := c.check(ctx, f, p, store)
+	if err != nil {
+		return err
 	}
 	var s *standing
 	if err := f.read(ctx, p, func(ctx context.Context) (err error) {
-		s, err = readStanding(ctx, store, laneNames(p), streamPattern(c.Stream))
+		s, err = readStanding(ctx, q.view, laneNames(p), streamPattern(c.Stream))
 		return err
 	}); err != nil {
 		return err
@@ -112,9 +135,9 @@ func (c *rawPruneCmd) Run(ctx context.Context, a *app) error {
 		return err
 	}
 	asked, report := c.ask(s, below, older)
-	done, err := store.Prune(ctx, asked, c.DryRun)
+	done, err := c.prune(ctx, q, s, asked)
 	if err != nil {
-		return f.about(p, fmt.Errorf("prune sink %q: %w; what was deleted before stays deleted, and the same command goes on", p.gate().Name, err))
+		return err
 	}
 	report.Gate, report.inFiles = p.gate().Name, p.gate().plugin.caps.HoldsUntilClose
 	report.done(done, s)
