@@ -118,7 +118,7 @@ func (st *Store) register(ctx context.Context, tx pgx.Tx, session [16]byte, clai
 		states[c] = &State{Stream: c.Stream, Epoch: c.Epoch, id: s.id, floor: s.floor}
 		ids = append(ids, s.id)
 	}
-	_, err = tx.Exec(ctx, st.t.expand(`with gone as (delete from {backends} where ctid in (select b.ctid from {backends} b
+	_, err = tx.Exec(ctx, st.t.expand(`with gone as (delete from {backends} where (tableoid, ctid) in (select b.tableoid, b.ctid from {backends} b
 			where b.stream = any($2) and not exists (select from pg_stat_activity a where a.pid = b.pid and coalesce(a.backend_start, b.started) = b.started) for update skip locked))
 		insert into {backends} (pid, started, session, stream) select pg_backend_pid(), a.backend_start, $1, s
 			from pg_stat_activity a, unnest($2::uuid[]) s where a.pid = pg_backend_pid()

@@ -103,7 +103,7 @@ func (st *Store) join(ctx context.Context, conn *pgx.Conn, id streamID, k sdk.St
 	return inTx(ctx, conn, func(tx pgx.Tx) error {
 		b := &pgx.Batch{}
 		for _, h := range held {
-			b.Queue(st.t.expand(`delete from {coverage} where ctid in (select ctid from {coverage}
+			b.Queue(st.t.expand(`delete from {coverage} where (tableoid, ctid) in (select tableoid, ctid from {coverage}
 				where stream = $1 and lane = '' and reason = '' and from_position > $2 and next_position <= $3 for update skip locked)`), id, h.From, h.Next)
 			b.Queue(st.t.expand(putOwn), id, h.From, h.Next, intervalSum(k, sdk.LaneOwn, "", h))
 		}

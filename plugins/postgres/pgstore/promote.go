@@ -39,7 +39,7 @@ func (st *Store) queuePromotion(ctx context.Context, q querier, b *pgx.Batch, fo
 }
 
 // forgetPromoted leaves an interval that a session is extending for the next time.
-const forgetPromoted = `delete from {coverage} where ctid = (select ctid from {coverage}
+const forgetPromoted = `delete from {coverage} where (tableoid, ctid) = (select tableoid, ctid from {coverage}
 	where stream = $1 and lane = '' and reason = '' and from_position = $2 and next_position = $3 for update skip locked)`
 
 // rawOncePromoted includes it for streams that were never acquired, since a host looks at

@@ -70,6 +70,8 @@ func TestTypedAdviceWidensANarrowColumn(t *testing.T) {
 	r.want("select narrow_count, narrow_price from $T order by id", "1|99.990 1099511627776|1.234")
 }
 
+const partitionDeleted = "alter table $T_deleted rename to $T_old; create table $T_deleted (like $T_old including all) partition by hash (key_id)"
+
 func TestTypedTablesAreTriedAtTheStart(t *testing.T) {
 	r := newTypedRig(t, "upsert")
 	for sql, words := range map[string]string{
@@ -79,7 +81,9 @@ func TestTypedTablesAreTriedAtTheStart(t *testing.T) {
 		"alter table $T_refused alter timestamp_ms type date using null": "twg cannot use",
 		"alter table $T_refused add more text not null":                  "twg cannot use",
 		"drop table $T_deleted; select 1 into $T_deleted":                "twg cannot use",
-		"drop table $T; create view $T as select":                        "not a table",
+		"create table $T_child () inherits ($T_deleted)":                 "must be a plain table",
+		partitionDeleted: "must be a plain table",
+		"drop table $T; create view $T as select": "not a table",
 	} {
 		r.sub(sql, func(r *typedRig) {
 			r.start()

@@ -17,6 +17,7 @@ type relation struct {
 	oid         uint32
 	isTable     bool
 	partitioned bool
+	inherited   bool
 	rowSecurity bool
 	// triggered says that a trigger may fill in columns before a row is inserted.
 	triggered bool
@@ -78,7 +79,8 @@ func (r *relation) pinSQL(name string, withPartitions bool) string {
 		name, same, wordAltered, pgstore.Literal(name))
 }
 
-const relationSQL = `select c.oid, c.relkind in ('r', 'p'), c.relkind = 'p', row_security_active(c.oid), c.relhasrules or c.relhastriggers or c.relkind = 'p',
+const relationSQL = `select c.oid, c.relkind in ('r', 'p'), c.relkind = 'p', exists (select from pg_inherits where inhparent = c.oid),
+	row_security_active(c.oid), c.relhasrules or c.relhastriggers or c.relkind = 'p',
 	exists (select from pg_trigger where tgrelid = c.oid and tgtype & 7 = 7), ` + mayDropSQL + `, ` + signatureSQL + ` from pg_class c where c.oid = to_regclass($1)`
 
 // describe returns nil if there is no such table. The signature is read first, so a
@@ -97,7 +99,7 @@ func (r *relation) read(rows pgx.Rows) error {
 	if !rows.Next() {
 		return rows.Err()
 	}
-	return rows.Scan(&r.oid, &r.isTable, &r.partitioned, &r.rowSecurity, &r.reacts, &r.triggered, &r.mayDrop, &r.signature)
+	return rows.Scan(&r.oid, &r.isTable, &r.partitioned, &r.inherited, &r.rowSecurity, &r.reacts, &r.triggered, &r.mayDrop, &r.signature)
 }
 
 // asStoredSQL is column.asStored for a row of pg_attribute and its type t.

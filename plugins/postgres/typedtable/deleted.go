@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/twg-io/twg/plugins/postgres/copyvalue"
+	"github.com/twg-io/twg/sdk"
 )
 
 // While a record may still be retried, TABLE_deleted has the versions of each key
@@ -121,11 +122,20 @@ func (w *Writer) tryDeleted(ctx context.Context, t *target) error {
 	if !t.upsert {
 		return nil
 	}
-	if _, err := w.usable(ctx, t.deleted, allCommands); err != nil {
+	if err := w.checkDeleted(ctx, t); err != nil {
 		return err
 	}
 	if err := w.insertNotes(ctx, t, nil); err != nil {
 		return sideProblem(t.deleted, deletedLayout, err)
 	}
 	return w.clearDeleted(ctx, t)
+}
+
+// checkDeleted refuses partitions and children, among which a ctid names several notes.
+func (w *Writer) checkDeleted(ctx context.Context, t *target) error {
+	rel, err := w.usable(ctx, t.deleted, allCommands)
+	if err == nil && (rel.partitioned || rel.inherited) {
+		return sdk.Errorf(sdk.KindFatal, "", "%[1]s must be a plain table, without partitions or children, or deletes would be forgotten. Stop the hosts, copy its rows to a table made with (like %[1]s including all), and give that its name", t.deleted)
+	}
+	return err
 }
