@@ -134,6 +134,20 @@ func TestALimitOfTheServerComesWithAdvice(t *testing.T) {
 	}
 }
 
+func TestABatchThatAloneMeetsALimitGoesBackWithAdvice(t *testing.T) {
+	r := newTypedRig(t, "append")
+	raw, typed := r.open(r.rig.sink()), r.start()
+	r.query(timeForThreeRows("raw") + "; create trigger f before insert on $T for each row execute function f()")
+	const advice = "raise the sink's statement_timeout"
+	typed.wantOutcome(typed.batch(0, puts(0, 4)...), sdk.Retryable, advice)
+	if o := raw.answer(raw.send(span(t, sdk.Epoch{}, 0, 4)), 1)[0]; !strings.Contains(o.Reason, advice) {
+		t.Error(o.Reason)
+	}
+	if got := whyGivenUp(&pgconn.PgError{Hint: "max_locks_per_transaction"}); !strings.Contains(got, raiseLocks) {
+		t.Error(got)
+	}
+}
+
 func TestATypedTransactionThatTimesOutIsDivided(t *testing.T) {
 	r := newTypedRig(t, "upsert")
 	r.set = eightAtOnce

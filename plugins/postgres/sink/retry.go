@@ -64,7 +64,7 @@ func (l *lane) judge(ctx context.Context, t *tx, err error) (again, error) {
 			return again{}, misfit
 		}
 	}
-	next := again{code: verdict.Code(err), reason: verdict.Reason(err), divided: divisible(t.jobs, err)}
+	next := again{code: verdict.Code(err), reason: whyGivenUp(err), divided: divisible(t.jobs, err)}
 	switch verdict.Of(err) {
 	case verdict.Exists:
 		l.staged, next.staged = stageAfter, true

@@ -125,7 +125,7 @@ func (l *typedLane) backOff(t *typedTx, cause error) ([]*sinkkit.Job, error) {
 	case divisible(t.jobs, cause):
 		return nil, tooMany{t.jobs, verdict.Code(cause)}
 	case l.failures >= tries:
-		return nil, &givenUp{t.jobs, verdict.Reason(cause)}
+		return nil, &givenUp{t.jobs, whyGivenUp(cause)}
 	}
 	return t.jobs, nil
 }
