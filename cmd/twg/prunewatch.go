@@ -31,7 +31,7 @@ func watched(ctx context.Context, prune func(context.Context) error, look func(c
 		began := time.Now()
 		if err := look(pruning, false); err != nil {
 			stop()
-			<-ended
+			<-ended //nolint:errcheck // it only says that it was stopped
 			return err
 		}
 		rest = max(time.Second, restPerLook*time.Since(began))
