@@ -66,15 +66,19 @@ func (p *Pipeline) streamsWait(s *Status) Wait {
 	case p.cfg.UntilCaughtUp && p.caughtUp() && p.in.topics.pending() != "":
 		return Wait{Reason: p.in.topics.pending(), Since: latest(p.created, s.LastDurable), Vague: true}
 	case p.assigned.count() == 0:
-		return p.assigned.emptyWait()
+		return p.assigned.emptyWait(p.in.topics.list != nil)
 	}
 	return Wait{}
 }
 
-func (a *assignments) emptyWait() Wait {
-	reason := "the source has found nothing to read"
-	if a.cfg.SourceCaps.Position == sdk.PositionBroker {
-		reason = "the group has assigned no stream to this host"
+// emptyWait does not blame a group while nothing shows that its brokers have answered.
+func (a *assignments) emptyWait(knowsTopics bool) Wait {
+	reason := "the group has assigned no stream to this host"
+	switch {
+	case a.cfg.SourceCaps.Position != sdk.PositionBroker:
+		reason = "the source has found nothing to read"
+	case !knowsTopics && a.droppedAt.IsZero():
+		reason = "the source has reported no topic or stream yet, and may still be connecting"
 	}
 	return Wait{Reason: reason, Since: latest(a.created, a.droppedAt), Vague: true}
 }

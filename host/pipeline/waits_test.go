@@ -30,9 +30,13 @@ var waitCases = map[string]struct {
 	says           string
 	until, routine bool
 }{
-	"no assignment": {change: func(_ *Config, t *fakeTopic, _ *fakeSink) { clear(t.ends) }, part: PartSource, says: "assigned no stream"},
-	"source away":   {change: func(c *Config, _ *fakeTopic, _ *fakeSink) { c.Source = unreachableSource{} }, part: PartSource, says: "nobody answers", until: true},
-	"commits fail":  {change: func(_ *Config, t *fakeTopic, _ *fakeSink) { t.commitErr = errors.New("no coordinator") }, part: PartSource, says: "no coordinator", until: true},
+	"no assignment": {change: func(c *Config, t *fakeTopic, _ *fakeSink) {
+		clear(t.ends)
+		c.Source = &surveyed{c.Source.(*fakeSource), []surveyState{{list: []sdk.Topic{{Name: "t", Presence: sdk.TopicThere}}}}}
+	}, part: PartSource, says: "assigned no stream"},
+	"no word":      {change: func(_ *Config, t *fakeTopic, _ *fakeSink) { clear(t.ends) }, part: PartSource, says: "may still be connecting"},
+	"source away":  {change: func(c *Config, _ *fakeTopic, _ *fakeSink) { c.Source = unreachableSource{} }, part: PartSource, says: "nobody answers", until: true},
+	"commits fail": {change: func(_ *Config, t *fakeTopic, _ *fakeSink) { t.commitErr = errors.New("no coordinator") }, part: PartSource, says: "no coordinator", until: true},
 	"starts fail": {change: func(_ *Config, _ *fakeTopic, s *fakeSink) {
 		s.onAcquired = func() error { return errors.New("read-only") }
 	}, part: PartSource, says: "read-only"},

@@ -54,9 +54,13 @@ func (c *awsChain) auth(ctx context.Context) (msk.Auth, error) {
 	defer cancel()
 	found, err := c.retrieve(ctx)
 	if err != nil {
-		return msk.Auth{}, unusable("AWS: %v; give twg a role, sasl.profile, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", err)
+		return msk.Auth{}, noAWSCredentials(err.Error())
 	}
 	return msk.Auth{AccessKey: found.AccessKeyID, SecretKey: found.SecretAccessKey, SessionToken: found.SessionToken, UserAgent: "twg"}, nil
+}
+
+func noAWSCredentials(why string) error {
+	return unusable("AWS: %s; give twg a role, sasl.profile, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY", why)
 }
 
 func (c *awsChain) retrieve(ctx context.Context) (found aws.Credentials, err error) {

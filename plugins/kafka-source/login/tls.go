@@ -1,9 +1,11 @@
 package login
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"errors"
 	"net"
 	"strings"
 	"time"
@@ -44,7 +46,9 @@ func (t *TLS) flaw() string {
 	case t.CA != "" && !x509.NewCertPool().AppendCertsFromPEM([]byte(t.CA)):
 		return "ca holds no certificate in PEM. To name a file, use ca_file."
 	case t.Cert != "" && t.Key != "":
-		if _, err := t.pair(); err != nil {
+		if _, err := t.pair(); errors.Is(err, ErrFormat) {
+			return "key is encrypted, and twg takes no password for it. Use what this writes: openssl pkey -out twg.key -in FILE"
+		} else if err != nil {
 			return "cert and key are no pair in PEM. To name files, use cert_file and key_file."
 		}
 	}
@@ -93,7 +97,7 @@ func (t *TLS) roots() (*x509.CertPool, error) {
 	}
 	pool := x509.NewCertPool()
 	if !pool.AppendCertsFromPEM(text) {
-		return nil, unusable("tls.ca_file: %s holds no certificate in PEM", t.CAFile)
+		return nil, cmp.Or(checkFormat("tls.ca_file", t.CAFile, text), unusable("tls.ca_file: %s holds no certificate in PEM", t.CAFile))
 	}
 	return pool, nil
 }
@@ -121,7 +125,8 @@ func (t *TLS) pair() (*tls.Certificate, error) {
 	}
 	pair, err := tls.X509KeyPair(cert, key)
 	if err != nil {
-		return nil, unusable("tls.cert_file and tls.key_file are no pair: %v", err)
+		return nil, cmp.Or(checkFormat("tls.cert_file", t.CertFile, cert), checkFormat("tls.key_file", t.KeyFile, key), checkNotEncrypted(t.KeyFile, key),
+			unusable("tls.cert_file and tls.key_file are no pair: %v", err))
 	}
 	return &pair, nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/twg-io/twg/plugins/kafka-source/dial"
+	"github.com/twg-io/twg/plugins/kafka-source/login"
 )
 
 // maxResponse bounds one response: a batch that is larger than what was asked
@@ -18,14 +19,14 @@ import (
 const maxResponse = 1 << 30
 
 // access is what any client needs to talk to the brokers. Clients that share it share their tokens.
-func (s *Settings) access() []kgo.Opt {
+func (s *Settings) access(logins *login.Watch) []kgo.Opt {
 	open := dial.TCP
 	if s.TLS != nil {
 		open = s.TLS.Dial
 	}
 	opts := []kgo.Opt{kgo.ClientID(s.ClientID), kgo.Dialer(dial.Lasting(open)), kgo.DisableClientMetrics()}
 	if s.SASL != nil {
-		opts = append(opts, kgo.SASL(s.SASL.Login()))
+		opts = append(opts, kgo.SASL(logins.Login(s.SASL)))
 	}
 	return opts
 }
@@ -114,7 +115,7 @@ func (l clientLog) Log(level kgo.LogLevel, msg string, keyvals ...any) {
 			keyvals = append(keyvals, "left_out", leftOut)
 		}
 	}
-	l.log.Log(context.Background(), at, msg, keyvals...)
+	l.log.Log(context.Background(), at, msg, plainValues(keyvals)...)
 }
 
 // misleads reports whether a warning is better left out. clientHooks report the group's errors. A topic that was

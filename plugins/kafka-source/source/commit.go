@@ -51,7 +51,7 @@ func (r *reader) commit(ctx context.Context, marks []sdk.Mark) []error {
 		pending[i] = i
 	}
 	if err := r.commits.take(ctx); err != nil {
-		fill(errs, pending, sdk.Errorf(sdk.KindRetryable, "commit", "%w", err))
+		fill(errs, pending, sdk.Errorf(sdk.KindRetryable, "commit", "%w", plain{err}))
 		return errs
 	}
 	defer r.commits.give()
@@ -200,7 +200,7 @@ func (r *reader) commitFailed(s sdk.Stream, err error) (retry bool, _ error) {
 		}
 		retry = ruleFor(err) == outage
 	}
-	e := sdk.Errorf(sdk.KindRetryable, "commit "+s.String(), "%w", err)
+	e := sdk.Errorf(sdk.KindRetryable, "commit "+s.String(), "%w", plain{err})
 	e.Scope = sdk.ScopeRun
 	return retry, e
 }

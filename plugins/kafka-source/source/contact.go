@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/twg-io/twg/plugins/kafka-source/login"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -53,20 +54,21 @@ func (r *reader) findSeed(ctx context.Context) (string, error) {
 	contact, within := subject{kind: "contact"}, r.contactWithin()
 	deadline := time.Now().Add(within)
 	defer r.waits.end(contact)
+	r.waits.note(contact, wait{reason: r.reaching() + ": no answer yet", until: deadline})
 	var last error
 	for {
 		seed, err := r.reach(ctx, configured, advertised, min(metadataAttempt, max(time.Until(deadline), contactLeast)))
 		if err == nil || ctx.Err() != nil {
 			return seed, err
 		}
-		if last == nil || !errors.Is(err, context.DeadlineExceeded) { // a timeout says least
+		if err = r.blame(err); last == nil || !errors.Is(err, context.DeadlineExceeded) { // a timeout says least
 			last = err
 		}
 		if failed := r.unreachable(last, time.Now().After(deadline)); failed != nil {
 			return "", failed
 		}
 		r.waits.note(contact, wait{reason: r.reaching() + ": " + explain(last), until: deadline})
-		r.warn("no broker answers, trying again", "", "brokers", strings.Join(r.set.Brokers, ","), "error", explain(last))
+		r.warn("not connected yet, trying again", "", "brokers", strings.Join(r.set.Brokers, ","), "error", explain(last))
 		pause(ctx, min(contactEvery, within/4, max(time.Until(deadline), 0)))
 	}
 }
@@ -92,6 +94,8 @@ func address(host string, port int32) string { return net.JoinHostPort(host, str
 func (r *reader) unreachable(err error, late bool) error {
 	rule := ruleFor(err)
 	switch {
+	case errors.Is(err, login.ErrFormat):
+		return sdk.Errorf(sdk.KindFatal, r.reaching(), "%w", err)
 	case allRefuse(err):
 		return sdk.Errorf(sdk.KindFatal, r.reaching(), "%s: %w", rule.advice, err)
 	case !late:
@@ -103,13 +107,10 @@ func (r *reader) unreachable(err error, late bool) error {
 	return sdk.Errorf(sdk.KindRetryable, r.reaching(), "none answered within %s: %w%s%s", r.contactWithin(), plain{err}, advice, r.set.loginHint(err))
 }
 
-// loginHint names the faults of a login that look like an outage of the brokers.
+// loginHint names the fault of a login that looks like an outage of the brokers.
 func (s *Settings) loginHint(err error) string {
-	switch {
-	case s.SASL == nil:
+	if s.SASL == nil || isTimeout(err) {
 		return ""
-	case s.SASL.TokenURL != "" && isTimeout(err):
-		return "; also check that sasl.token_url answers"
 	}
 	return "; also check sasl: a broker that refuses a password may just hang up"
 }

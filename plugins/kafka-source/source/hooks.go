@@ -26,9 +26,9 @@ func (h clientHooks) OnBrokerConnect(b kgo.BrokerMetadata, _ time.Duration, _ ne
 	case b.NodeID < 0:
 		h.r.seeds.doubt()
 	default:
-		advice := cmp.Or(ruleFor(err).advice, "check that it runs, that it is below max.connections, and that its advertised.listeners can be reached from here")
+		advice := cmp.Or(ruleFor(err).advice, "check that it runs and is not frozen, that it is below max.connections, and that its advertised.listeners can be reached from here")
 		h.r.waits.note(s, wait{
-			reason:  fmt.Sprintf("no connection to broker %d at %s: %v (%s)", b.NodeID, address(b.Host, b.Port), err, advice),
+			reason:  fmt.Sprintf("no connection to broker %d at %s: %v (%s)", b.NodeID, address(b.Host, b.Port), plain{err}, advice),
 			matters: func() bool { return h.r.needs(b.NodeID) },
 		})
 	}

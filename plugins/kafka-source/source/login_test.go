@@ -59,3 +59,11 @@ func TestCertificatesAreReadAgain(t *testing.T) {
 	writeCertificate(t, pair, time.Now().Add(time.Hour))
 	h.untilCalm()
 }
+
+func TestAKeystoreIsRefusedAtOnce(t *testing.T) {
+	t.Parallel()
+	set := newBroker(t).settings("g", "t")
+	set.StartupTimeout, set.TLS = time.Hour, &login.TLS{CAFile: filepath.Join(t.TempDir(), "trust.jks")}
+	writeFile(t, set.TLS.CAFile, "\xfe\xed\xfe\xed")
+	_ = newHost(t).open(set).untilFailure(sdk.KindFatal, "tls.ca_file", "keytool")
+}

@@ -52,7 +52,7 @@ func (r *reader) whyUnassigned(ctx context.Context, began time.Time) wait {
 	}
 	g, err := r.describeGroup(ctx)
 	if err != nil {
-		return wait{reason: fmt.Sprintf("the coordinator of group %q does not answer: %v", r.set.Group, plain{err})}
+		return wait{reason: fmt.Sprintf("the coordinator of group %q does not answer: %v", r.set.Group, plain{r.blame(err)})}
 	}
 	if len(g.Members) < 2 {
 		return wait{reason: fmt.Sprintf("joining group %q", r.set.Group)}

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/sync/semaphore"
 
+	"github.com/twg-io/twg/plugins/kafka-source/login"
 	"github.com/twg-io/twg/plugins/kafka-source/recordbatch"
 	"github.com/twg-io/twg/sdk"
 )
@@ -32,6 +33,7 @@ type reader struct {
 	waits   waits
 	links   links
 	slack   slack
+	logins  login.Watch
 	// expanding lets one landmark's batch be expanded at a time.
 	expanding sync.Mutex
 	// client is there once connected is set, which is before any stream is offered.
@@ -89,7 +91,6 @@ func open(set *Settings, log *slog.Logger, ev sdk.Events, listener waitListener)
 	r := &reader{
 		set: set, log: log, events: ev,
 		table: newTable(), large: semaphore.NewWeighted(set.prefetch()), commits: newTurns(),
-		seeds:          newSeeds(set),
 		cluster:        &cluster{log: log, names: set.Topics, pattern: set.pattern(), denialPatience: set.denialPatience()},
 		chunks:         make(chan chunk),
 		announceWanted: make(chan struct{}, 1),
@@ -100,6 +101,7 @@ func open(set *Settings, log *slog.Logger, ev sdk.Events, listener waitListener)
 		firstIDs:       make(map[string][16]byte),
 		cancel:         cancel,
 	}
+	r.seeds = newSeeds(set, &r.logins)
 	r.wg.Go(func() { r.waits.report(ctx, listener) })
 	r.wg.Go(func() { r.watchMetadata(ctx) })
 	return r
@@ -189,7 +191,7 @@ func (r *reader) warn(msg, subject string, args ...any) {
 		args = append(args, "left_out", leftOut)
 	}
 	if ok {
-		r.log.Warn(msg, args...)
+		r.log.Warn(msg, plainValues(args)...)
 	}
 }
 

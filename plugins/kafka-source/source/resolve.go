@@ -22,13 +22,13 @@ func (r *reader) resolve(ctx context.Context, queries []sdk.Query) ([]sdk.Resolv
 	}
 	answers, err := r.offsetsOrEnds(ctx, at)
 	if err != nil {
-		return nil, sdk.Errorf(sdk.KindRetryable, "list offsets", "%w", err)
+		return nil, sdk.Errorf(sdk.KindRetryable, "list offsets", "%w%s", plain{err}, hintFor(err))
 	}
 	r.raiseToLogStart(ctx, at, answers)
 	// A topic that was created anew in between would give positions of
 	// another stream.
 	if _, err := r.refreshNow(ctx); err != nil {
-		return nil, sdk.Errorf(sdk.KindRetryable, "read metadata", "%w", err)
+		return nil, sdk.Errorf(sdk.KindRetryable, "read metadata", "%w%s", plain{err}, hintFor(err))
 	}
 	return r.resolved(queries, answers)
 }

@@ -18,6 +18,7 @@ type attempt struct {
 // failed applies the rules to a failed attempt. It returns the error to halt
 // with, or nil to try again. Success is reported by waits.end.
 func (r *reader) failed(a attempt, err error) error {
+	err = r.blame(err)
 	rule := ruleFor(err)
 	w := wait{cause: rule, reason: a.op + ": " + explain(err), matters: a.matters}
 	if rule.patience == forAWhile {
@@ -26,7 +27,7 @@ func (r *reader) failed(a attempt, err error) error {
 	}
 	lasted, times := r.waits.note(a.subject, w)
 	if after, over := rule.patience.exhausted(lasted, r.set.RetryTimeout, times); over {
-		return sdk.Errorf(sdk.KindFatal, a.op, "%w%s%s", err, rule.hint(), after)
+		return sdk.Errorf(sdk.KindFatal, a.op, "%w%s%s", plain{err}, rule.hint(), after)
 	}
 	r.warn("request failed, trying again", a.kind+rule.advice, "error", w.reason)
 	return nil

@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/twg-io/twg/plugins/kafka-source/login"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -21,8 +22,8 @@ type seeds struct {
 	doubted chan struct{}
 }
 
-func newSeeds(set *Settings) *seeds {
-	return &seeds{access: set.access(), all: slices.Sorted(slices.Values(set.Brokers)), doubted: make(chan struct{}, 1)}
+func newSeeds(set *Settings, logins *login.Watch) *seeds {
+	return &seeds{access: set.access(logins), all: slices.Sorted(slices.Values(set.Brokers)), doubted: make(chan struct{}, 1)}
 }
 
 func (s *seeds) newClient(addresses []string, opts ...kgo.Opt) (*kgo.Client, error) {
@@ -76,7 +77,7 @@ func (r *reader) answeringSeeds(ctx context.Context) (found []string) {
 		if got.err == nil {
 			found = append(found, got.from)
 		} else if ctx.Err() == nil {
-			r.warn("an address in brokers does not answer", got.from, "address", got.from, "error", explain(got.err))
+			r.warn("an address in brokers does not answer", got.from, "address", got.from, "error", explain(r.blame(got.err)))
 		}
 	}
 	if len(found) == 0 {

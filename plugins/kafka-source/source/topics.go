@@ -64,7 +64,7 @@ func (r *reader) answered(err error) {
 	silent := make(map[string]string)
 	if err != nil {
 		for _, topic := range r.topicNames(r.cluster.current(), nil) {
-			silent[topic] = "the brokers " + strings.Join(r.set.Brokers, ", ") + " " + failureOf(err)
+			silent[topic] = "the brokers " + strings.Join(r.set.Brokers, ", ") + " " + failureOf(r.blame(err))
 		}
 	}
 	r.tellSilent(silent)
@@ -91,16 +91,25 @@ func (r *reader) tellSilent(silent map[string]string) {
 
 // tell is called with announcing held.
 func (r *reader) tell() {
-	list := slices.Clone(r.surveyed)
-	for i := range list {
-		if why := r.silent[list[i].Name]; why != "" && list[i].Presence == sdk.TopicThere {
-			list[i].Presence, list[i].Reason = sdk.TopicPending, why
-		}
-	}
-	if !r.settling && !slices.Equal(list, r.told) {
+	if list := silenced(r.surveyed, r.silent); !r.settling && !slices.Equal(list, r.told) {
 		r.told = list
 		r.events.Topics(list)
 	}
+}
+
+// silenced gives a silent topic that one reason to be pending. What follows it in the
+// list, such as who has its partitions, is out of date.
+func silenced(surveyed []sdk.Topic, silent map[string]string) (list []sdk.Topic) {
+	pending := make(map[string]bool)
+	for _, t := range surveyed {
+		if why := silent[t.Name]; why != "" && t.Presence == sdk.TopicThere {
+			t.Presence, t.Reason, pending[t.Name] = sdk.TopicPending, why, true
+		} else if t.Presence == sdk.TopicPending && pending[t.Name] {
+			continue
+		}
+		list = append(list, t)
+	}
+	return list
 }
 
 // tellTopicsAgain is tellTopics when only what others have may have changed.
