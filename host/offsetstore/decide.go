@@ -128,8 +128,8 @@ func withStore(a sdk.Assignment, name sdk.Stream, c committed, cov *coverage.Set
 			c.at, name)}
 	case c.at > hole:
 		return Decision{Position: hole, Alarm: fmt.Sprintf(
-			"the committed position %d of %s is ahead of what the sink holds (%d): the sink has failed over or was restored, replaced or emptied, or with Kafka a pipeline with another sink has used the group; reading again from %d",
-			c.at, name, hole, hole)}
+			"the committed position %d of %s is ahead of what the sink holds (%d): %s; reading again from %d",
+			c.at, name, hole, whyAhead(a, name, c), hole)}
 	case c.at >= 0 && c.at < hole && !c.ours:
 		return Decision{Position: hole, Warning: fmt.Sprintf(
 			"somebody else has committed position %d of %s, but the sink is at %d, so reading goes on there. To read records again, use twg reset",
@@ -138,6 +138,14 @@ func withStore(a sdk.Assignment, name sdk.Stream, c committed, cov *coverage.Set
 		return Decision{Position: hole}
 	}
 	return Decision{Resolve: initial(a, c.foreign)}
+}
+
+// whyAhead names what makes a commit of twg's lead the store.
+func whyAhead(a sdk.Assignment, name sdk.Stream, c committed) string {
+	if c.at == a.Committed && isNamed(a) != (Uncut(name.Incarnation) != "") {
+		return "the topic has lost or gained its id since then, so it counts as another stream and records may be stored twice, or the sink was restored, replaced or emptied"
+	}
+	return "the sink has failed over or was restored, replaced or emptied, or with Kafka a pipeline with another sink has used the group"
 }
 
 // AfterAll starts a stream that cannot be reread above everything that raw holds. A

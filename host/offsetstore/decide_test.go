@@ -1,6 +1,7 @@
 package offsetstore
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/twg-io/twg/sdk"
@@ -63,6 +64,15 @@ func TestDecide(t *testing.T) {
 				t.Errorf("no question for %v: %+v", c.at, d)
 			}
 		})
+	}
+}
+
+func TestAnIDThatComesAndGoesIsNamedAsACause(t *testing.T) {
+	for ids, want := range map[[2]string]bool{{"i", ""}: true, {"", "i"}: true, {"i", "i"}: false, {"", ""}: false} {
+		a := sdk.Assignment{Stream: named(ids[1]), Committed: 90, CommittedIncarnation: ids[0], Marked: true}
+		if d := Decide(a, a.Stream, sdk.NoPosition, set(iv(0, 40))); d.Position != 40 || strings.Contains(d.Alarm, "its id") != want {
+			t.Errorf("%q: %+v", ids, d)
+		}
 	}
 }
 

@@ -134,6 +134,8 @@ func Names(as []sdk.Assignment, look Lookup) ([]Name, error) {
 
 // findAliases: what was kept without an incarnation is what the broker names
 // now, unless it was given a name before, or what was committed has one.
+// The reverse would lose records: a stream that comes without an incarnation may be a
+// new topic, even if a late commit for the deleted one has put that one's name beside it.
 func findAliases(as []sdk.Assignment, names []Name, look Lookup) error {
 	var ask []sdk.Stream
 	for _, n := range names {

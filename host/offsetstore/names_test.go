@@ -37,6 +37,7 @@ func TestNames(t *testing.T) {
 		{name: "the group has read another", assigned: "i2", committed: "i", store: store{"": set(iv(0, 5))}, want: "i2"},
 		{name: "the group has read it, and it was cut", assigned: "i", committed: "~1", store: store{"": set(iv(0, 5)), "~1": begun}, want: "~1", alias: true},
 		{name: "the group has read it under its name", assigned: "i", committed: "i", store: store{"": set(iv(0, 5))}, want: "i"},
+		{name: "no name, and a commit that may be a deleted topic's", committed: "i", store: store{"i": set(iv(0, 3))}, want: ""},
 		{name: "no name", store: store{"": set(iv(0, 5))}, want: ""},
 		{name: "no name, and it was named by a newer broker", store: store{"": alias(iv(0, 5))}, want: ""},
 		{name: "cut", assigned: "i", store: store{"i": set(iv(0, 9)), "i~1": set(iv(4, 7))}, want: "i~1"},

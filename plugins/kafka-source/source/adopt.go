@@ -66,7 +66,11 @@ func (r *reader) logForeign(id sdk.Stream, o committedOffset) {
 		if _, ok := r.sparse.now("adopted " + id.Topic); ok {
 			r.log.Info("continuing at the offsets that were copied from another cluster", "group", r.set.Group, "topic", id.Topic)
 		}
-	case was != "" && was != id.Incarnation && !r.wasRecreated(id.Topic):
+	case was == "" || was == id.Incarnation || r.wasRecreated(id.Topic):
+	case id.Incarnation == "":
+		r.warn("the brokers no longer give the topic an id, so nothing tells whether it is the same; if it was first read with one, it may be read again", id.Topic,
+			"group", r.set.Group, "topic", id.Topic, "old_topic_id", was)
+	default:
 		r.warn("the group's offsets belong to another topic of this name, so this one is read from its beginning, or from where the sink last left it; "+
 			"if they were copied from another cluster, adopt_offsets continues at them", id.Topic,
 			"group", r.set.Group, "topic", id.Topic, "old_topic_id", was)

@@ -142,3 +142,11 @@ func TestOnlyAnotherIDIsCalledAnotherTopic(t *testing.T) {
 		}
 	}
 }
+
+func TestOffsetsOfATopicThatLostItsIDAreNotCalledAnothers(t *testing.T) {
+	said := new(linesOf)
+	r := &reader{set: &Settings{}, log: slog.New(slog.NewTextHandler(said, nil))}
+	if r.logForeign(sdk.Stream{Topic: "t"}, committedOffset{meta: metadata{Incarnation: "i"}}); !said.has("no longer give") {
+		t.Error("the log does not say that the id is gone")
+	}
+}
