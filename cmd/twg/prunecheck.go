@@ -8,18 +8,8 @@ import (
 	"github.com/twg-io/twg/sdk"
 )
 
-// checkSecondaries asks the secondaries what they hold, before raw deletes rows: what
-// one has lost since it confirmed it is in raw only. unanswered judges a failure.
-// It returns the store to go by.
-func (f *storeFile) checkSecondaries(ctx context.Context, p *checkedPipeline, store sdk.RecoveryStore, unanswered func(sink string, err error) error) (sdk.RecoveryStore, error) {
-	q, err := f.startInquiry(ctx, p, store)
-	if err != nil {
-		return nil, err
-	}
-	return q.view, q.ask(ctx, unanswered)
-}
-
-// inquiry has the running secondaries that can say what they hold.
+// inquiry asks the secondaries what they hold, before raw deletes rows: what one has
+// lost since it confirmed it is in raw only. view is the store to go by.
 type inquiry struct {
 	f           *storeFile
 	p           *checkedPipeline
@@ -45,7 +35,7 @@ func (f *storeFile) startInquiry(ctx context.Context, p *checkedPipeline, store 
 	return q, nil
 }
 
-// ask corrects the store by what each secondary says.
+// ask corrects the store by what each secondary says. unanswered judges a failure.
 func (q *inquiry) ask(ctx context.Context, unanswered func(sink string, err error) error) error {
 	for i, lane := range q.lanes {
 		if err := q.f.checkSecondary(ctx, q.p, q.store, q.checks[i], func(err error) error { return unanswered(lane, err) }); err != nil {

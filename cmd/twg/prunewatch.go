@@ -45,6 +45,13 @@ type pruneWatch struct {
 	asked []sdk.Prune // as began.streams
 }
 
+func (w pruneWatch) during(ctx context.Context, prune func(context.Context) error) error {
+	if len(w.lanes) == 0 {
+		return prune(ctx)
+	}
+	return watched(ctx, prune, w.look)
+}
+
 // look fails only for a loss: a store that is busy pruning may not answer.
 func (w pruneWatch) look(ctx context.Context, last bool) error {
 	var silent error

@@ -90,10 +90,10 @@ func (c *rawPruneCmd) prune(ctx context.Context, q *inquiry, s *standing, asked 
 		}
 		return nil
 	}
-	if c.DryRun || c.EvenIfMissing || len(q.lanes) == 0 {
+	if c.DryRun || c.EvenIfMissing {
 		err = prune(ctx)
 	} else {
-		err = watched(ctx, prune, pruneWatch{q, s, asked}.look)
+		err = pruneWatch{q, s, asked}.during(ctx, prune)
 	}
 	return done, err
 }

@@ -54,6 +54,9 @@ func (c *resetCmd) reset(ctx context.Context, in *intervention) error {
 	if err := in.confirm(ctx); err != nil {
 		return err
 	}
+	if err := old.checkAgain(ctx, in); err != nil {
+		return err
+	}
 	if err := in.read(ctx, in.p, func(ctx context.Context) error { return reset.Apply(ctx, store, in.cfg.Owner, laneNames(in.p), steps) }); err != nil {
 		return err
 	}

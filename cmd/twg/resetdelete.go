@@ -12,10 +12,12 @@ import (
 
 // oldRows is what reset --delete deletes. Without the flag it is nil.
 type oldRows struct {
-	store  sdk.RecoveryStore
-	prunes []sdk.Prune
-	rows   int64
-	kept   int64 // positions that the store cannot delete
+	*inquiry
+	streams []sdk.Stream
+	began   *standing
+	prunes  []sdk.Prune // as began.streams
+	rows    int64
+	kept    int64 // positions that the store cannot delete
 }
 
 func (c *resetCmd) oldRows(ctx context.Context, in *intervention, steps []reset.Step) (*oldRows, error) {
@@ -26,36 +28,49 @@ func (c *resetCmd) oldRows(ctx context.Context, in *intervention, steps []reset.
 	if !ok || !hasStore(in.p) {
 		return nil, usageError("sink %q cannot delete rows; leave --delete out", in.p.gate().Name)
 	}
-	s, err := earlierStanding(ctx, in, store, reset.Earlier(steps))
+	q, err := in.startInquiry(ctx, in.p, store)
 	if err != nil {
 		return nil, err
 	}
-	old := &oldRows{store: store}
-	if err := old.plan(ctx, s); err != nil {
+	old := &oldRows{inquiry: q, streams: reset.Earlier(steps)}
+	if old.began, err = old.check(ctx); err != nil {
+		return nil, err
+	}
+	if err := old.plan(ctx); err != nil {
 		return nil, in.about(in.p, err)
 	}
 	return old, nil
 }
 
-// earlierStanding asks the secondaries what they really hold, and then the store.
-func earlierStanding(ctx context.Context, in *intervention, store sdk.RecoveryStore, streams []sdk.Stream) (s *standing, err error) {
-	unanswered := func(sink string, err error) error {
+// check asks the secondaries what they really hold, and then the store. It fails if one lacks any of the rows.
+func (o *oldRows) check(ctx context.Context) (s *standing, _ error) {
+	if err := o.ask(ctx, func(sink string, err error) error {
 		return fmt.Errorf("nothing was reset, since secondary sink %q does not say what it holds: %w; make sure it is reachable, or leave --delete out", sink, err)
-	}
-	if store, err = in.checkSecondaries(ctx, in.p, store, unanswered); err != nil {
+	}); err != nil {
 		return nil, err
 	}
-	err = in.read(ctx, in.p, func(ctx context.Context) (err error) {
-		s, err = readStanding(ctx, store, laneNames(in.p), func(s sdk.Stream) bool { return slices.Contains(streams, s) })
+	if err := o.f.read(ctx, o.p, func(ctx context.Context) (err error) {
+		s, err = readStanding(ctx, o.view, laneNames(o.p), func(s sdk.Stream) bool { return slices.Contains(o.streams, s) })
 		return err
-	})
-	return s, err
+	}); err != nil {
+		return nil, err
+	}
+	if err := secondariesComplete(s); err != nil {
+		return nil, o.f.about(o.p, err)
+	}
+	return s, nil
 }
 
-func (o *oldRows) plan(ctx context.Context, s *standing) error {
-	if err := secondariesComplete(s); err != nil {
-		return err
+// checkAgain follows a question, which may have waited for hours.
+func (o *oldRows) checkAgain(ctx context.Context, in *intervention) (err error) {
+	if o != nil && !in.yes {
+		_, err = o.check(ctx)
 	}
+	return err
+}
+
+func (o *oldRows) plan(ctx context.Context) error {
+	s := o.began
 	for i, stream := range s.streams {
 		o.prunes = append(o.prunes, sdk.Prune{Stream: stream, Below: s.raw[i].FirstHole()})
 	}
@@ -94,6 +109,10 @@ func (o *oldRows) delete(ctx context.Context, in *intervention) error {
 	if o == nil {
 		return nil
 	}
+	return pruneWatch{o.inquiry, o.began, o.prunes}.during(ctx, func(ctx context.Context) error { return o.prune(ctx, in) })
+}
+
+func (o *oldRows) prune(ctx context.Context, in *intervention) error {
 	done, err := o.store.Prune(ctx, o.prunes, false)
 	if err != nil {
 		return in.about(in.p, fmt.Errorf("delete the old rows: %w; run the same command again before twg run", err))
