@@ -79,6 +79,7 @@ func (c *child) wait() {
 		c.stdout.Close() // somebody else holds the other ends
 		c.stderr.Close()
 	}
+	_ = c.Kill(context.Background()) // what a wrapper script has started must not run beside its successor
 	c.mu.Lock()
 	c.gone, c.err = true, err
 	c.mu.Unlock()
@@ -92,13 +93,15 @@ func (c *child) Wait(context.Context) error {
 }
 
 // Kill ends the process and its children.
-func (c *child) Kill(context.Context) error {
+func (c *child) Kill(context.Context) error { return c.signal(syscall.SIGKILL) }
+
+func (c *child) signal(s syscall.Signal) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.gone || c.pid == 0 {
 		return nil
 	}
-	if err := syscall.Kill(-c.pid, syscall.SIGKILL); err != nil && !errors.Is(err, syscall.ESRCH) {
+	if err := syscall.Kill(-c.pid, s); err != nil && !errors.Is(err, syscall.ESRCH) {
 		return err
 	}
 	return nil

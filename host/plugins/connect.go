@@ -3,10 +3,13 @@ package plugins
 import (
 	"context"
 	"crypto/tls"
+	"crypto/x509"
+	"encoding/pem"
 	"errors"
 	"log/slog"
 	"net"
 	"os/exec"
+	"slices"
 	"sync"
 
 	"github.com/hashicorp/go-hclog"
@@ -17,20 +20,20 @@ import (
 	"github.com/twg-io/twg/internal/wire"
 )
 
-func (p *Process) config(prog *program, sockets string, opt Options) *goplugin.ClientConfig {
+func (p *Process) config(prog *program, sockets string, own tls.Certificate, opt Options) *goplugin.ClientConfig {
 	cfg := &goplugin.ClientConfig{
 		HandshakeConfig: goplugin.HandshakeConfig{ProtocolVersion: wire.ProtocolVersion, MagicCookieKey: wire.CookieKey, MagicCookieValue: wire.CookieValue},
 		Plugins:         goplugin.PluginSet{wire.Service: dispense{}},
 		RunnerFunc: func(_ hclog.Logger, cmd *exec.Cmd, _ string) (runner.Runner, error) {
 			cmd.Path, cmd.Args, cmd.Err = prog.path, []string{p.file.Path}, nil
-			cmd.Env = append(environment(p.file.Name), cmd.Env...)
+			cmd.Env = slices.Concat(environment(p.file.Name), cmd.Env, []string{certificateVariable(own)})
 			c := newChild(cmd)
 			p.child.Store(c)
 			return c, nil
 		},
 		AllowedProtocols: []goplugin.Protocol{goplugin.ProtocolGRPC},
 		UnixSocketConfig: &goplugin.UnixSocketConfig{TempDir: sockets},
-		AutoMTLS:         true,
+		TLSConfig:        &tls.Config{Certificates: []tls.Certificate{own}, RootCAs: x509.NewCertPool(), ServerName: "localhost", MinVersion: tls.VersionTLS12},
 		SkipHostEnv:      true,
 		StartTimeout:     opt.startTimeout(),
 		Logger:           newHclog(opt.logger(), &p.waits),
@@ -39,8 +42,14 @@ func (p *Process) config(prog *program, sockets string, opt Options) *goplugin.C
 		SyncStderr:       p.tail,
 	}
 	p.tls = wire.NewHostTLS(func() *tls.Config { return cfg.TLSConfig })
-	cfg.GRPCDialOptions = append(wire.DialOptions(), grpc.WithTransportCredentials(p.tls))
+	cfg.GRPCDialOptions = append(wire.DialOptions(), grpc.WithTransportCredentials(p.tls), grpc.WithUnaryInterceptor(p.terminateInstead))
 	return cfg
+}
+
+// certificateVariable asks the plugin for go-plugin's AutoMTLS. The library completes that
+// by trusting the certificate in the handshake, whoever has made the host's.
+func certificateVariable(own tls.Certificate) string {
+	return wire.HostCertificateKey + "=" + string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: own.Certificate[0]}))
 }
 
 // connect starts the process and asks what it is.
@@ -53,7 +62,12 @@ func (p *Process) connect(ctx context.Context, opt Options) (*wire.Client, error
 	if err != nil {
 		return nil, err
 	}
-	return wire.Dial(ctx, conn, wire.Options{PingInterval: opt.PingInterval, DialBypass: p.bypassDialer(socket, opt.logger())})
+	return wire.Dial(ctx, conn, wire.Options{PingInterval: opt.PingInterval, DialBypass: p.bypassDialer(socket, opt.logger()), Starved: p.starved})
+}
+
+func (p *Process) starved(bytes, batches int64) {
+	p.log.Warn("a sink has nothing to answer but grants no credit; it must send Credit for bytes and batches after Opened, and again for each batch",
+		"plugin", p.file.Name, "bytes_left", bytes, "batches_left", batches)
 }
 
 // bypassDialer reports the first failure, which otherwise shows only as higher CPU use.

@@ -28,6 +28,8 @@ func TestMain(m *testing.M) {
 		serve.Main(&fakeSource{})
 	case "at-once", "when-described", "when-configured":
 		serve.Main(newMortal(name))
+	case "foreign", "plain", "prints", "mute", "undeclared":
+		foreign{mistake: name}.serve()
 	case "exits":
 		fmt.Fprintln(os.Stderr, "no licence found")
 		os.Exit(3)

@@ -1,12 +1,13 @@
 package plugins
 
 import (
+	"cmp"
 	"context"
-	"fmt"
 	"time"
 
 	goplugin "github.com/hashicorp/go-plugin"
 
+	"github.com/twg-io/twg/internal/wire"
 	"github.com/twg-io/twg/sdk"
 )
 
@@ -57,8 +58,6 @@ func configureOnce(ctx context.Context, f File, opt Options, s sdk.Settings) (co
 	if err != nil {
 		return configured{}, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, opt.startTimeout())
-	defer cancel()
 	caps, diags, err := p.Configure(ctx, s)
 	if err != nil || diags.HasErrors() {
 		p.Kill()
@@ -75,12 +74,13 @@ func launchOnce(ctx context.Context, f File, opt Options) (*Process, error) {
 	}
 	defer program.close()
 	sockets, err := socketDir(socketPlaces())
-	if err != nil {
+	own, certErr := wire.NewCertificate()
+	if err := cmp.Or(err, certErr); err != nil {
 		return nil, &sdk.Error{Op: "launch plugin " + f.Path, Kind: sdk.KindRetryable, Scope: sdk.ScopePlugin, Err: err}
 	}
-	p := &Process{file: f, tail: &tail{}, log: opt.logger()}
-	p.client = goplugin.NewClient(p.config(program, sockets, opt))
-	ctx, cancel := context.WithTimeoutCause(ctx, opt.startTimeout(), fmt.Errorf("it did not answer within %v", opt.startTimeout()))
+	p := &Process{file: f, tail: &tail{}, log: opt.logger(), patience: opt.startTimeout()}
+	p.client = goplugin.NewClient(p.config(program, sockets, own, opt))
+	ctx, cancel := p.inTime(ctx)
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { p.kill() })()
 	if p.plugin, err = p.connect(ctx, opt); err == nil {

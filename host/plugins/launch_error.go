@@ -5,10 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"syscall"
-
-	goplugin "github.com/hashicorp/go-plugin"
 
 	"github.com/twg-io/twg/internal/wire"
 	"github.com/twg-io/twg/sdk"
@@ -18,52 +15,47 @@ import (
 // and then failed, was killed, or the machine ran short of a resource.
 func (p *Process) launchError(ctx context.Context, err error, killed bool) error {
 	kind, cause := sdk.KindFatal, err
-	said, child := "", p.child.Load()
-	if child != nil && child.stdout != nil {
-		said = child.stdout.String()
-	}
-	switch version, ok := parseHandshake(said); {
+	switch child := p.child.Load(); {
 	case errors.Is(err, syscall.ENOEXEC):
 		cause = fmt.Errorf("it is not a program for this machine: %w", err)
 	case isTransient(err):
 		kind = sdk.KindRetryable
-	case child == nil || child.pid == 0:
-	case ok && version != fmt.Sprint(wire.ProtocolVersion):
-		cause = fmt.Errorf("it speaks version %s of the plugin protocol, this twg speaks version %d; use a plugin that was built for this twg", version, wire.ProtocolVersion)
-	case context.Cause(ctx) != nil:
-		kind, cause = sdk.KindRetryable, context.Cause(ctx)
-	case said != "" && !ok:
-		cause = fmt.Errorf("it is not a plugin: its first line is %q", shorten(said))
-	case killed:
-		kind, cause = sdk.KindRetryable, killedAtStart{fmt.Errorf("it %s before it had answered", child.exitReason())}
-	case said == "":
-		kind, cause = sdk.KindRetryable, fmt.Errorf("it is not a plugin, or failed at once: it %s before it said anything", child.exitReason())
-	default:
-		kind = sdk.KindOf(err)
+	case child != nil && child.pid != 0:
+		kind, cause = child.whyNoAnswer(ctx, err, killed)
 	}
 	return &sdk.Error{Op: "launch plugin " + p.file.Path, Kind: kind, Scope: sdk.ScopePlugin, Err: fmt.Errorf("%w%s", cause, p.tail)}
 }
+
+// whyNoAnswer is for a process that did start. A bad handshake comes first, because
+// go-plugin kills the process for it, which looks like anybody's kill.
+func (c *child) whyNoAnswer(ctx context.Context, err error, killed bool) (sdk.Kind, error) {
+	said, whole := c.stdout.text()
+	switch bad := checkHandshake(said); {
+	case whole && bad != nil:
+		return sdk.KindFatal, bad
+	case !whole && errors.Is(ctx.Err(), context.DeadlineExceeded):
+		return sdk.KindRetryable, fmt.Errorf("%w; its handshake, a whole line on standard output, has not arrived", context.Cause(ctx))
+	case ctx.Err() != nil:
+		return sdk.KindRetryable, context.Cause(ctx)
+	case said != "" && bad != nil:
+		return sdk.KindFatal, bad
+	case killed:
+		return sdk.KindRetryable, killedAtStart{fmt.Errorf("it %s before it had answered", c.exitReason())}
+	case said == "":
+		return sdk.KindRetryable, fmt.Errorf("it is not a plugin, or failed at once: it %s before it said anything", c.exitReason())
+	case errors.Is(err, wire.ErrConnection) && c.signaled(): // it ran until the host ended it
+		return sdk.KindOf(err), fmt.Errorf("%w; %s", err, howToListen)
+	}
+	return sdk.KindOf(err), err
+}
+
+const howToListen = "a plugin must listen before it prints its handshake, serve TLS with the certificate that it prints, " +
+	"have the DNS name localhost in that, and trust the one in " + wire.HostCertificateKey
 
 // isTransient reports whether the machine is temporarily unable to start a process.
 func isTransient(err error) bool {
 	errno, _ := errors.AsType[syscall.Errno](err)
 	return slices.Contains([]syscall.Errno{syscall.EAGAIN, syscall.ENOMEM, syscall.EMFILE, syscall.ENFILE, syscall.ENOSPC, syscall.ETXTBSY}, errno)
-}
-
-// parseHandshake extracts the protocol version from a plugin's first line.
-func parseHandshake(line string) (version string, ok bool) {
-	parts := strings.Split(line, "|")
-	if len(parts) < 4 || parts[0] != fmt.Sprint(goplugin.CoreProtocolVersion) {
-		return "", false
-	}
-	return parts[1], true
-}
-
-func shorten(s string) string {
-	if len(s) > 80 {
-		return s[:80] + "..."
-	}
-	return s
 }
 
 // killedAtStart marks the error of a process that was killed before it answered

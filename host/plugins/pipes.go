@@ -2,6 +2,8 @@ package plugins
 
 import (
 	"bufio"
+	"cmp"
+	"io"
 	"os"
 	"strings"
 	"sync"
@@ -18,7 +20,13 @@ type firstLine struct {
 
 func newFirstLine(f *os.File) *firstLine { return &firstLine{File: f} }
 
+// Read discards what follows that line. go-plugin would stop reading at a long one,
+// and the process would block in its next write.
 func (f *firstLine) Read(p []byte) (int, error) {
+	if f.full { // only Read sets it
+		_, err := io.Copy(io.Discard, f.File)
+		return 0, cmp.Or(err, io.EOF)
+	}
 	n, err := f.File.Read(p)
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -31,10 +39,11 @@ func (f *firstLine) Read(p []byte) (int, error) {
 	return n, err
 }
 
-func (f *firstLine) String() string {
+// text returns the line so far, and whether it has ended.
+func (f *firstLine) text() (line string, whole bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return strings.TrimSpace(string(f.line))
+	return strings.TrimSpace(string(f.line)), f.full
 }
 
 // eofReader signals when its file has been read to the end.

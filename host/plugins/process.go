@@ -2,6 +2,7 @@ package plugins
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"sync"
 	"sync/atomic"
@@ -24,6 +25,7 @@ type Process struct {
 	waits      waits
 	retiredFor atomic.Pointer[error] // why the supervisor killed it
 	log        *slog.Logger
+	patience   time.Duration // for the launch, and for Configure
 	ending     sync.Once
 }
 
@@ -32,15 +34,25 @@ func (p *Process) Describe() sdk.Description { return p.plugin.Describe() }
 
 // Configure gives the plugin its settings.
 func (p *Process) Configure(ctx context.Context, s sdk.Settings) (sdk.Capabilities, sdk.Diagnostics, error) {
+	ctx, cancel := p.inTime(ctx)
+	defer cancel()
 	caps, diags, err := p.plugin.Configure(ctx, s)
 	if err == nil {
 		return caps, diags, nil
+	}
+	if deadline, _ := ctx.Deadline(); !time.Now().Before(deadline) { // gRPC can be the first to notice
+		<-ctx.Done()
+		err = sdk.Errorf(sdk.KindRetryable, "configure plugin "+p.file.Name, "%w", context.Cause(ctx))
 	}
 	killed := ctx.Err() == nil && p.killedExternally(err)
 	if err = p.explain(err); killed {
 		err = &sdk.Error{Kind: sdk.KindRetryable, Scope: sdk.ScopePlugin, Err: killedAtStart{err}}
 	}
 	return caps, diags, err
+}
+
+func (p *Process) inTime(ctx context.Context) (context.Context, context.CancelFunc) {
+	return context.WithTimeoutCause(ctx, p.patience, fmt.Errorf("it did not answer within %v", p.patience))
 }
 
 // Source is the plugin as a source.

@@ -13,17 +13,23 @@ import (
 const (
 	tailLines    = 20
 	tailLineSize = 1 << 10
+	tailFrames   = 2 // of each stack
 )
 
 // routine matches log records below the level of errors. They are in the host's
 // log already and do not explain why a process ended.
 var routine = regexp.MustCompile(`^\{.*"@level":"(trace|debug|info|warn)"`)
 
+// stackFrame matches those of Java and Node. They follow their exception, and would push
+// it out of the tail.
+var stackFrame = regexp.MustCompile(`^\s+at `)
+
 // tail keeps the last lines that a plugin wrote, for errors.
 type tail struct {
-	mu    sync.Mutex
-	lines []string
-	open  []byte // the line that has not ended yet
+	mu     sync.Mutex
+	lines  []string
+	open   []byte // the line that has not ended yet
+	frames int    // how many lines in a row were stack frames
 }
 
 func (t *tail) Write(p []byte) (int, error) {
@@ -41,7 +47,10 @@ func (t *tail) Write(p []byte) (int, error) {
 }
 
 func (t *tail) end() {
-	if len(t.open) > 0 && !routine.Match(t.open) {
+	if t.frames++; !stackFrame.Match(t.open) {
+		t.frames = 0
+	}
+	if len(t.open) > 0 && t.frames <= tailFrames && !routine.Match(t.open) {
 		t.lines = append(t.lines, readable(string(t.open)))
 	}
 	t.open = t.open[:0]

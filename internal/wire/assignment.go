@@ -28,7 +28,7 @@ func fromAssignment(a *twgpb.Assignment) (sdk.Assignment, error) {
 
 func fromStartAt(s twgpb.StartAt) (sdk.StartAt, error) {
 	if s < twgpb.StartAt_START_AT_EARLIEST || s > twgpb.StartAt_START_AT_TIMESTAMP {
-		return 0, violation("symbolic position %d is not known", s)
+		return 0, violation("symbolic position %d is not known; a StartAt, such as an assignment's initial, must be earliest, latest or timestamp", s)
 	}
 	return sdk.StartAt(s), nil
 }

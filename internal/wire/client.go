@@ -59,8 +59,15 @@ func (c *Client) Configure(ctx context.Context, s sdk.Settings) (sdk.Capabilitie
 	if caps.Typed() && !c.typed.Load() && len(s.Contracts()) > 0 {
 		diags.Errorf("", "the plugin cannot take typed batches", `It asks for tables but does not know the protocol's feature "table". Install a newer build of it.`)
 	}
+	if c.desc.Kind == sdk.KindSource && !diags.HasErrors() && (caps.Origin == "" || caps.Position == "") {
+		diags = append(diags, undeclaredSource)
+	}
 	return caps, diags, err
 }
+
+// undeclaredSource is only a warning, since such sources have always been run.
+var undeclaredSource = sdk.Diagnostic{Severity: sdk.SeverityWarning, Summary: "the source does not say what a crash costs",
+	Detail: "Its capabilities lack origin or position, so twg plan may promise more than holds. The plugin must declare both."}
 
 // plugin is the sdk.Plugin of a client.
 type plugin struct{ c *Client }

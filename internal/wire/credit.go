@@ -49,6 +49,12 @@ func saturate(a, b int64) int64 {
 	return a + b
 }
 
+func (c *credit) left() (bytes, batches int64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.bytes, c.batches
+}
+
 // spend takes a batch of n bytes; false: there was no credit at all.
 func (c *credit) spend(n int64) bool {
 	c.mu.Lock()

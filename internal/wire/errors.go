@@ -99,6 +99,8 @@ func transportCause(err error, s *status.Status) error {
 		return context.DeadlineExceeded
 	case s.Code() == codes.Unavailable:
 		return fmt.Errorf("%w: %s", ErrConnection, s.Message())
+	case s.Code() == codes.ResourceExhausted:
+		return fmt.Errorf("%s; if that is gRPC's limit: a plugin must accept messages of %d MiB, and send none larger", s.Message(), MaxMessageBytes>>20)
 	}
 	return errors.New(s.Message())
 }

@@ -38,7 +38,8 @@ func fromCommitted(marks []sdk.Mark, c *twgpb.Committed) ([]error, error) {
 	var errs []error
 	for i, m := range c.Marks {
 		if stream, err := fromStream(m.GetStream()); err != nil || stream != marks[i].Stream || m.Run != marks[i].Run || m.Next != marks[i].Next {
-			return nil, violation("entry %d of Committed answers another mark than %s, run %d, position %d", i, marks[i].Stream, marks[i].Run, marks[i].Next)
+			return nil, violation("entry %d of Committed answers another mark than %s, run %d, position %d: it has %s, run %d, position %d",
+				i, marks[i].Stream, marks[i].Run, marks[i].Next, stream, m.GetRun(), m.GetNext())
 		}
 		if m.Error == nil {
 			continue

@@ -22,6 +22,9 @@ type Options struct {
 	// DialBypass is the host's: it makes a connection that reaches the plugin's
 	// Server.AcceptBypass. Nil: payloads travel in the messages.
 	DialBypass func(context.Context) (net.Conn, error)
+	// Starved is the host's: it is told, at most once a session, what credit is left of a
+	// sink that has nothing to answer and grants no more. It may be nil.
+	Starved func(bytes, batches int64)
 }
 
 // Server serves one plugin: the plugin's side of the protocol.

@@ -25,6 +25,7 @@ func (s *sourceSession) Resolve(ctx context.Context, queries []sdk.Query) ([]sdk
 }
 
 func (s *sourceSession) Start(ctx context.Context, starts []sdk.Start) error {
+	s.runs.add(starts)
 	m, err := s.call(ctx, func(n uint64) *twgpb.SourceCommand {
 		return &twgpb.SourceCommand{Msg: &twgpb.SourceCommand_Start{Start: &twgpb.Start{Request: n, Runs: each(starts, toStart)}}}
 	})

@@ -43,6 +43,7 @@ type sourceSession struct {
 	in     *bypass
 	credit *credit // what the source may still send
 	calls  *calls[twgpb.SourceEvent]
+	runs   startedRuns
 
 	data, control *inbox
 	revoke        *revocations

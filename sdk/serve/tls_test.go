@@ -2,7 +2,6 @@ package serve
 
 import (
 	"bufio"
-	"crypto/ecdsa"
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/base64"
@@ -26,18 +25,9 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-// clientCertificate has a name and a key of its own, as a host's has.
-func clientCertificate() tls.Certificate {
-	c := must(newCertificate())
-	own, key := must(x509.ParseCertificate(c.Certificate[0])), c.PrivateKey.(*ecdsa.PrivateKey)
-	own.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}
-	c.Certificate[0] = must(x509.CreateCertificate(nil, own, own, key.Public(), key))
-	return c
-}
-
 // started plays go-plugin's part for a host, and returns the handshake that it reads.
 func started(t *testing.T, host tls.Certificate) (*mutualTLS, []string) {
-	t.Setenv(hostCertificateKey, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: host.Certificate[0]})))
+	t.Setenv(wire.HostCertificateKey, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: host.Certificate[0]})))
 	r, w, err := os.Pipe()
 	if err != nil {
 		t.Fatal(err)
@@ -51,11 +41,11 @@ func started(t *testing.T, host tls.Certificate) (*mutualTLS, []string) {
 }
 
 func TestOnlyTheHostIsServed(t *testing.T) {
-	host := clientCertificate()
+	host := must(wire.NewCertificate())
 	m, handshake := started(t, host)
 	plugin := x509.NewCertPool()
 	plugin.AddCert(must(x509.ParseCertificate(must(base64.RawStdEncoding.DecodeString(handshake[len(handshake)-1])))))
-	for name, shown := range map[string][]tls.Certificate{"host": {host}, "stranger": {clientCertificate()}, "nobody": nil} {
+	for name, shown := range map[string][]tls.Certificate{"host": {host}, "stranger": {must(wire.NewCertificate())}, "nobody": nil} {
 		l := must(nettest.NewLocalListener("unix"))
 		client := tls.Client(must(net.Dial("unix", l.Addr().String())), &tls.Config{ServerName: "localhost", RootCAs: plugin, Certificates: shown, NextProtos: []string{"h2"}})
 		go func() { _, _ = io.Copy(io.Discard, client) }()
@@ -70,7 +60,7 @@ func TestOnlyTheHostIsServed(t *testing.T) {
 
 func TestTLSIsUsedIfAndOnlyIfTheHostAsks(t *testing.T) {
 	for value, fails := range map[string]bool{"": false, "no PEM": true} {
-		t.Setenv(hostCertificateKey, value)
+		t.Setenv(wire.HostCertificateKey, value)
 		var m mutualTLS
 		if config, err := m.provide(); config != nil || m.options(nil) != nil || (err != nil) != fails {
 			t.Errorf("%q: %v, %v", value, config, err)
