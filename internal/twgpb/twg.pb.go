@@ -356,7 +356,7 @@ func (ErrorKind) EnumDescriptor() ([]byte, []int) {
 	return file_twg_v1_twg_proto_rawDescGZIP(), []int{5}
 }
 
-// An unknown value is a protocol error.
+// UNSPECIFIED or an unknown value is a protocol error.
 type StartAt int32
 
 const (
@@ -667,7 +667,7 @@ func (Shape) EnumDescriptor() ([]byte, []int) {
 	return file_twg_v1_twg_proto_rawDescGZIP(), []int{11}
 }
 
-// An unknown value is a protocol error.
+// UNSPECIFIED or an unknown value is a protocol error.
 type OutcomeKind int32
 
 const (
@@ -901,7 +901,7 @@ func (x *DescribeResponse) GetSettings() []*Attribute {
 type Attribute struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Name  string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
-	// A cty type in JSON: "string", ["list","string"], ...
+	// A cty type in JSON, with its quotes: "string", "number", "bool", ["list","string"], ...
 	Type     []byte `protobuf:"bytes,2,opt,name=type,proto3" json:"type,omitempty"`
 	Required bool   `protobuf:"varint,3,opt,name=required,proto3" json:"required,omitempty"`
 	// JSON; empty: none.
@@ -2088,7 +2088,7 @@ type Span struct {
 	Stream          *Stream                `protobuf:"bytes,1,opt,name=stream,proto3" json:"stream,omitempty"`
 	From            int64                  `protobuf:"varint,2,opt,name=from,proto3" json:"from,omitempty"`
 	Next            int64                  `protobuf:"varint,3,opt,name=next,proto3" json:"next,omitempty"`
-	Run             uint64                 `protobuf:"varint,4,opt,name=run,proto3" json:"run,omitempty"`
+	Run             uint64                 `protobuf:"varint,4,opt,name=run,proto3" json:"run,omitempty"` // that of the StartRun; too large for a double
 	Epoch           *Epoch                 `protobuf:"bytes,5,opt,name=epoch,proto3" json:"epoch,omitempty"`
 	CompressedBytes int64                  `protobuf:"varint,6,opt,name=compressed_bytes,json=compressedBytes,proto3" json:"compressed_bytes,omitempty"`
 	ExpandedBytes   int64                  `protobuf:"varint,7,opt,name=expanded_bytes,json=expandedBytes,proto3" json:"expanded_bytes,omitempty"`
@@ -6400,7 +6400,7 @@ func (x *Flushed) GetSeq() uint64 {
 
 type Receipt struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Session       uint64                 `protobuf:"varint,1,opt,name=session,proto3" json:"session,omitempty"`
+	Session       uint64                 `protobuf:"varint,1,opt,name=session,proto3" json:"session,omitempty"` // that of the batch; too large for a double
 	Seq           uint64                 `protobuf:"varint,2,opt,name=seq,proto3" json:"seq,omitempty"`
 	Outcomes      []*Outcome             `protobuf:"bytes,3,rep,name=outcomes,proto3" json:"outcomes,omitempty"`
 	unknownFields protoimpl.UnknownFields
