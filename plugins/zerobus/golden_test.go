@@ -5,6 +5,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/prototext"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/descriptorpb"
 
 	"github.com/twg-io/twg/plugins/zerobus/encode"
 	pb "github.com/twg-io/twg/plugins/zerobus/zerobuspb"
@@ -65,13 +66,29 @@ func TestGoldenRow(t *testing.T) {
 	w.setContract("name string", "id int64")
 	layout := must(encode.Typed(w.contracts[0]).Bind(ordersTable(plainColumns).Columns, encode.Proto))
 	const optional, required, int64Type, stringType = 1, 2, 3, 9
-	want := nested(1, "Row") + nested(2, nested(1, "name")+number(3, 2)+number(4, optional)+number(5, stringType)) +
-		nested(2, nested(1, "id")+number(3, 1)+number(4, required)+number(5, int64Type))
+	want := nested(1, "Row") + nested(2, nested(1, "id")+number(3, 1)+number(4, required)+number(5, int64Type)) +
+		nested(2, nested(1, "name")+number(3, 2)+number(4, optional)+number(5, stringType))
 	if got := must(layout.Descriptor()); string(got) != want {
 		t.Errorf("the descriptor is %x, want %x", got, want)
 	}
 	b := w.typedBatch([]any{"", 0})
 	if got := must(new(encode.Encoder).Typed(layout, b, must(table.Open(w.contracts, b))[0], 0)); string(got) != nested(2, "")+number(1, 0) {
 		t.Errorf("a row of zeros is %x", got)
+	}
+}
+
+func TestGoldenStructsHaveFullNamesAndTheTablesOrder(t *testing.T) {
+	w := &world{}
+	w.setContract("lines list(struct(b struct(c string), a int32))")
+	layout := must(encode.Typed(w.contracts[0]).Bind(ordersTable("lines ARRAY<STRUCT<a: INT, b: STRUCT<c: STRING>>>").Columns, encode.Proto))
+	want := parse(&descriptorpb.DescriptorProto{}, `name:"Row"
+		field{name:"lines" number:1 label:LABEL_REPEATED type:TYPE_MESSAGE type_name:".Row.RowStruct1"}
+		nested_type{name:"RowStruct1"
+			field{name:"a" number:1 label:LABEL_OPTIONAL type:TYPE_INT32}
+			field{name:"b" number:2 label:LABEL_OPTIONAL type:TYPE_MESSAGE type_name:".Row.RowStruct1.RowStruct1Struct2"}
+			nested_type{name:"RowStruct1Struct2" field{name:"c" number:1 label:LABEL_OPTIONAL type:TYPE_STRING}}}`)
+	got := &descriptorpb.DescriptorProto{}
+	if err := proto.Unmarshal(must(layout.Descriptor()), got); err != nil || !proto.Equal(got, want) {
+		t.Errorf("got %v and the error %v, want %v", got, err, want)
 	}
 }

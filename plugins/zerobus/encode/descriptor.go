@@ -2,6 +2,7 @@ package encode
 
 import (
 	"fmt"
+	"slices"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/descriptorpb"
@@ -10,24 +11,25 @@ import (
 )
 
 // Descriptor returns the serialized DescriptorProto of PROTO rows, and nil for JSON.
-// Names and numbers are both the table's, so the service may match by either.
+// Names, numbers and order are all the table's, so the service may match by any.
 func (l *Layout) Descriptor() ([]byte, error) {
 	if l.encoding != Proto {
 		return nil, nil
 	}
-	return proto.Marshal(describe("Row", l.fields))
+	return proto.Marshal(describe("", "Row", l.fields))
 }
 
-func describe(name string, fields []field) *descriptorpb.DescriptorProto {
-	m := &descriptorpb.DescriptorProto{Name: &name}
-	for _, f := range fields {
+// describe refers to structs by their full names, since the vendor's parser finds no others.
+func describe(scope, name string, fields []field) *descriptorpb.DescriptorProto {
+	m, fullName := &descriptorpb.DescriptorProto{Name: &name}, scope+"."+name
+	for _, f := range slices.SortedFunc(slices.Values(fields), func(a, b field) int { return a.Position - b.Position }) {
 		d := &descriptorpb.FieldDescriptorProto{Name: new(f.Name), Number: new(int32(f.number())), Label: f.label().Enum()}
 		if f.Type.Kind == delta.Array {
 			f = f.members[0]
 		}
 		if d.Type = protoType(f.Type.Kind).Enum(); f.Type.Kind == delta.Struct {
-			d.TypeName = new(fmt.Sprintf("%sStruct%d", name, f.number()))
-			m.NestedType = append(m.NestedType, describe(*d.TypeName, f.members))
+			nested := describe(fullName, fmt.Sprintf("%sStruct%d", name, f.number()), f.members)
+			d.TypeName, m.NestedType = new(fullName+"."+nested.GetName()), append(m.NestedType, nested)
 		}
 		m.Field = append(m.Field, d)
 	}
