@@ -166,8 +166,9 @@ func (x *exchange) handle(e Event) error {
 	return nil
 }
 
+// acknowledge takes a repeated offset, which at first is -1, as the vendor's SDK does.
 func (x *exchange) acknowledge(offset int64) error {
-	if offset < 0 || offset < x.acked-1 || offset >= x.sent {
+	if offset < x.acked-1 || offset >= x.sent {
 		return fmt.Errorf("the service acknowledged the impossible offset %d, with %d messages sent and %d acknowledged", offset, x.sent, x.acked)
 	}
 	for ; x.acked <= offset; x.acked++ {
