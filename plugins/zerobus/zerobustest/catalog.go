@@ -30,17 +30,42 @@ func (s *Server) describeTable(w http.ResponseWriter, r *http.Request) {
 	case columns == nil:
 		http.Error(w, `{"error_code":"TABLE_DOES_NOT_EXIST"}`, http.StatusNotFound)
 	default:
-		answer(w, object{"full_name": r.PathValue("name"), "table_type": "MANAGED", "columns": catalogColumns(columns)})
+		answer(w, catalogTable(r.PathValue("name"), columns))
 	}
+}
+
+func catalogTable(fullName string, columns []delta.Column) object {
+	catalog, rest, _ := strings.Cut(fullName, ".")
+	schema, name, _ := strings.Cut(rest, ".")
+	return object{"full_name": fullName, "catalog_name": catalog, "schema_name": schema, "name": name, "table_type": "MANAGED", "columns": catalogColumns(columns)}
 }
 
 func catalogColumns(columns []delta.Column) (out []object) {
 	for i, field := range sparkFields(columns) {
 		c := columns[i]
 		text, _ := json.Marshal(field) // strings and bools cannot fail
-		out = append(out, object{"name": c.Name, "position": c.Position, "nullable": !c.NotNull, "type_text": strings.ToLower(c.Type.String()), "type_json": string(text)})
+		out = append(out, object{"name": c.Name, "position": c.Position, "nullable": !c.NotNull,
+			"type_name": cmp.Or(catalogNames[c.Type.Kind], c.Type.Kind), "type_text": typeText(c.Type), "type_json": string(text)})
 	}
 	return out
+}
+
+var catalogNames = map[delta.Kind]delta.Kind{delta.Byte: "BYTE", delta.Short: "SHORT", delta.Long: "LONG"}
+
+func typeText(t delta.Type) string {
+	switch t.Kind {
+	case delta.Array:
+		return "array<" + typeText(*t.Elem) + ">"
+	case delta.Map:
+		return "map<" + typeText(*t.Key) + "," + typeText(*t.Elem) + ">"
+	case delta.Struct:
+		fields := make([]string, len(t.Fields))
+		for i, f := range t.Fields {
+			fields[i] = f.Name + ":" + typeText(f.Type)
+		}
+		return "struct<" + strings.Join(fields, ",") + ">"
+	}
+	return strings.ToLower(t.String())
 }
 
 func sparkFields(columns []delta.Column) (out []object) {

@@ -36,6 +36,7 @@ func newDecoder(descriptor []byte) (decoder, error) {
 	if err := proto.Unmarshal(descriptor, m); err != nil || len(descriptor) == 0 {
 		return decoder{}, err
 	}
+	normalize(m)
 	file, err := protodesc.NewFile(&descriptorpb.FileDescriptorProto{Name: new("row.proto"), MessageType: []*descriptorpb.DescriptorProto{m}}, nil)
 	if err != nil {
 		return decoder{}, err
