@@ -65,7 +65,7 @@ func syncPath(path string) error {
 
 type local struct {
 	path string
-	dir  *os.File
+	dir  *os.File // nil after Release
 
 	syncing sync.Mutex
 	syncErr error
@@ -75,7 +75,13 @@ func (l *local) Path() string               { return l.path }
 func (l *local) at(name string) string      { return filepath.Join(l.path, name) }
 func (l *local) Link(from, to string) error { return os.Link(l.at(from), l.at(to)) }
 func (l *local) Remove(name string) error   { return os.Remove(l.at(name)) }
-func (l *local) Close() error               { return l.dir.Close() }
+
+func (l *local) Close() error {
+	if l.dir == nil {
+		return nil
+	}
+	return l.dir.Close()
+}
 
 func (l *local) List() ([]string, error) {
 	d, err := os.Open(l.path) // its own offset, so that calls may run beside each other
@@ -121,13 +127,20 @@ func (r localReader) Size() int64 { return r.size }
 // still leads there: files are created by path. A failure stays, because the
 // kernel reports it once and several goroutines may depend on it.
 func (l *local) Sync() error {
+	if l.dir == nil {
+		return l.syncReleased()
+	}
 	if err := l.same(l.dir, ""); err != nil {
 		return err
 	}
+	return l.syncThrough(l.dir)
+}
+
+func (l *local) syncThrough(d *os.File) error {
 	l.syncing.Lock()
 	defer l.syncing.Unlock()
 	if l.syncErr == nil {
-		l.syncErr = l.dir.Sync()
+		l.syncErr = d.Sync()
 	}
 	return l.syncErr
 }

@@ -138,8 +138,10 @@ func (f *unnamedFile) reveal() error {
 
 // link refuses a directory that has taken the place of the file's own.
 func (f *unnamedFile) link(to string) error {
-	if err := f.dir.same(f.dir.dir, ""); err != nil {
-		return err
+	if held := f.dir.dir; held != nil {
+		if err := f.dir.same(held, ""); err != nil {
+			return err
+		}
 	}
 	if err := unix.Linkat(unix.AT_FDCWD, f.procPath(), unix.AT_FDCWD, f.dir.at(to), unix.AT_SYMLINK_FOLLOW); err != nil {
 		return &os.PathError{Op: "link", Path: f.dir.at(to), Err: err}

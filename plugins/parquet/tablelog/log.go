@@ -28,6 +28,9 @@ const (
 	Refused = "_refused"
 	// Root is the table whose folder is the directory itself.
 	Root = ""
+	// heldFolders is how many folders keep a descriptor. Tables may be thousands, and a
+	// log that has failed is still open when the next is opened.
+	heldFolders = 32
 )
 
 // Log is an open typed directory. Methods may be called from any goroutine.
@@ -113,6 +116,9 @@ func (l *Log) subdir(name string) (disk.Dir, error) {
 	if err := l.root.Sync(); err != nil { // whoever made it may have died before that
 		dir.Close()
 		return nil, err
+	}
+	if len(l.folders) >= heldFolders {
+		disk.Release(dir)
 	}
 	l.folders[name] = dir
 	return dir, nil
