@@ -68,7 +68,7 @@ func (s *Sink) open(ctx context.Context) (none merge.Directory, _ Settings, _ er
 func (s *Sink) openLog(ctx context.Context) (merge.Directory, error) {
 	dir, err := s.dial(s.set.Dir, s.set.Create)
 	if err != nil {
-		return merge.Directory{}, sdk.Errorf(sdk.KindRetryable, "open directory "+s.set.Dir, "%w", err)
+		return merge.Directory{}, dialError(s.set.Dir, err)
 	}
 	open := merge.OpenRaw
 	if s.set.typed() {

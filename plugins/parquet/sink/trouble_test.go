@@ -128,7 +128,7 @@ func TestItSaysWhyItWaits(t *testing.T) {
 			code error
 			want string
 		}{
-			{syscall.ENOSPC, `reason="cannot write rows to mem: no space left on device; free some space or raise the quota" until=""`},
+			{syscall.ENOSPC, `reason="cannot write rows to mem: no space left on device; free some space or raise the quota; inodes count too (df -i)" until=""`},
 			{syscall.EROFS, `until=2000-01-01T00:05:00Z`},
 			{nil, `twg.done_waiting`},
 		} {

@@ -18,7 +18,7 @@ type rule struct {
 }
 
 var rules = []rule{
-	{[]syscall.Errno{syscall.ENOSPC, syscall.EDQUOT}, forever, "free some space or raise the quota"},
+	{[]syscall.Errno{syscall.ENOSPC, syscall.EDQUOT}, forever, "free some space or raise the quota; inodes count too (df -i)"},
 	{[]syscall.Errno{syscall.EMFILE, syscall.ENFILE, syscall.ENOMEM, syscall.ENOLCK}, forever, "raise the limit on open files, memory or locks"},
 	{[]syscall.Errno{syscall.EIO, syscall.ESTALE, syscall.ETIMEDOUT, syscall.ENOTCONN, syscall.ECONNABORTED, syscall.EAGAIN, syscall.EBUSY, syscall.EINTR}, 15 * time.Minute, "check the disk or the mount"},
 	{[]syscall.Errno{syscall.EACCES, syscall.EPERM}, 5 * time.Minute, "let twg's user read and write the directory; after a command under sudo, chown -R it"},
