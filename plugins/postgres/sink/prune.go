@@ -25,17 +25,19 @@ func (s *Sink) Prune(ctx context.Context, p []sdk.Prune, dryRun bool) ([]sdk.Pru
 // prune goes on after a change of the table if a new connection accepts that,
 // as it does a rewrite or a new partition.
 func (c *config) prune(ctx context.Context, p []sdk.Prune, dryRun bool) ([]sdk.Pruned, error) {
-	done, err := c.pruneUntilChanged(ctx, p, dryRun)
-	if done == nil || !errors.Is(err, pgstore.ErrReplaced) {
-		return done, err
-	}
-	rest, err := c.prune(ctx, p, dryRun)
-	if !dryRun { // which has counted all rows again
-		for i := range rest {
-			rest[i].Rows += done[i].Rows
+	deleted := make([]int64, len(p))
+	for {
+		done, err := c.pruneUntilChanged(ctx, p, dryRun)
+		if !dryRun { // which counts all rows again
+			for i := range done {
+				deleted[i] += done[i].Rows
+				done[i].Rows = deleted[i]
+			}
+		}
+		if !errors.Is(err, pgstore.ErrReplaced) {
+			return done, err
 		}
 	}
-	return rest, err
 }
 
 func (c *config) pruneUntilChanged(ctx context.Context, p []sdk.Prune, dryRun bool) ([]sdk.Pruned, error) {

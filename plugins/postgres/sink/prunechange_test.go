@@ -56,3 +56,19 @@ func pruneAround(t *testing.T, change string) (rows, floors string, err error) {
 	}
 	return strings.TrimSpace(rows), r.query("select raw_floor from _twg.streams order by partition"), err
 }
+
+// The second of two changes in a row meets the connection that the first has caused.
+func TestAPruneGoesOnAfterAChangeWhileItConnects(t *testing.T) {
+	t.Parallel()
+	halved, s := newHalvedRig(t)
+	r := &typedRig{rig: halved, conn: halved.connect()}
+	r.query("alter table raw detach partition odd")
+	var got []sdk.Pruned
+	r.fatal(r.behind("lock _twg.targets; alter table raw attach partition odd for values with (modulus 2, remainder 1)", func() (err error) {
+		got, err = s.Prune(t.Context(), []sdk.Prune{{Stream: streamA, Below: 40}}, false)
+		return err
+	}))
+	if got[0].Rows != 40 {
+		t.Errorf("deleted %d of 40 rows", got[0].Rows)
+	}
+}
