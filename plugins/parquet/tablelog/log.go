@@ -28,9 +28,6 @@ const (
 	Refused = "_refused"
 	// Root is the table whose folder is the directory itself.
 	Root = ""
-	// heldFolders is how many folders keep a descriptor. Tables may be thousands, and a
-	// log that has failed is still open when the next is opened.
-	heldFolders = 32
 )
 
 // Log is an open typed directory. Methods may be called from any goroutine.
@@ -39,6 +36,7 @@ type Log struct {
 	Commits *dirlog.Log
 
 	root, dir disk.Dir // dir is the log's
+	mostHeld  int      // folders that keep a descriptor
 
 	mu      sync.Mutex
 	folders map[string]disk.Dir
@@ -49,7 +47,7 @@ type Log struct {
 
 // Open opens a typed directory, or makes an empty one typed. root stays the caller's.
 func Open(ctx context.Context, root disk.Dir) (*Log, error) {
-	l := &Log{root: root, folders: map[string]disk.Dir{}, tables: map[string]footer.Table{}, newest: map[string]uint64{}}
+	l := &Log{root: root, mostHeld: disk.MostHeld(), folders: map[string]disk.Dir{}, tables: map[string]footer.Table{}, newest: map[string]uint64{}}
 	if err := l.open(ctx); err != nil {
 		l.Close()
 		return nil, linklog.OpError("open typed directory "+root.Path(), err)
@@ -117,7 +115,7 @@ func (l *Log) subdir(name string) (disk.Dir, error) {
 		dir.Close()
 		return nil, err
 	}
-	if len(l.folders) >= heldFolders {
+	if len(l.folders) >= l.mostHeld {
 		disk.Release(dir)
 	}
 	l.folders[name] = dir
