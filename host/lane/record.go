@@ -2,7 +2,6 @@ package lane
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -72,7 +71,7 @@ func (l *Lane) Settle(ctx context.Context) error {
 	defer cancel()
 	if err := l.cfg.Store.Record(ctx, l.cfg.Name, recs); err != nil {
 		l.putBack(recs)
-		return fmt.Errorf("record coverage of lane %s: %w", l.cfg.Name, err)
+		return err
 	}
 	l.noteRecorded(recs)
 	return nil

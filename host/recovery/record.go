@@ -2,7 +2,6 @@ package recovery
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -69,7 +68,7 @@ func (r *Worker) record(ctx context.Context, records ...sdk.CoverageRecord) erro
 	}
 	faultpoint.Hit("recover-cover")
 	if err := r.cfg.Store.Record(ctx, r.cfg.Lane, records); err != nil {
-		return fmt.Errorf("record coverage of lane %s: %w", r.cfg.Lane, err)
+		return err
 	}
 	r.countRebuilt(records)
 	return nil
