@@ -56,6 +56,8 @@ func TestCertificatesAreReadAgain(t *testing.T) {
 	if err := failedStart(t, set).untilFailure(sdk.KindRetryable, "expired on 2020-02-03"); strings.Contains(err.Error(), "addresses") {
 		t.Errorf("%q blames the addresses", err)
 	}
+	writeFile(t, pair, "-----BEGIN ENCRYPTED PRIVATE KEY-----") // only a start halts at once
+	h.untilWaiting("an encrypted key", "retrying for")
 	writeCertificate(t, pair, time.Now().Add(time.Hour))
 	h.untilCalm()
 }
