@@ -20,6 +20,7 @@ func undying(t *testing.T, s *Supervisor) (p *Process, release func()) {
 	defer c.mu.Unlock()
 	c.gone = true
 	c.cmd.Process.Signal(syscall.SIGSTOP)
+	_, _ = syscall.Wait4(c.pid, nil, syscall.WUNTRACED, nil) // until then its threads could still obey a Shutdown
 	release = func() { c.cmd.Process.Kill() }
 	t.Cleanup(release)
 	return p, release
