@@ -3,7 +3,6 @@ package plugins
 import (
 	"context"
 	"crypto/tls"
-	"crypto/x509"
 	"encoding/pem"
 	"errors"
 	"log/slog"
@@ -33,7 +32,7 @@ func (p *Process) config(prog *program, sockets string, own tls.Certificate, opt
 		},
 		AllowedProtocols: []goplugin.Protocol{goplugin.ProtocolGRPC},
 		UnixSocketConfig: &goplugin.UnixSocketConfig{TempDir: sockets},
-		TLSConfig:        &tls.Config{Certificates: []tls.Certificate{own}, RootCAs: x509.NewCertPool(), ServerName: "localhost", MinVersion: tls.VersionTLS12},
+		TLSConfig:        &tls.Config{Certificates: []tls.Certificate{own}, ServerName: "localhost", MinVersion: tls.VersionTLS12},
 		SkipHostEnv:      true,
 		StartTimeout:     opt.startTimeout(),
 		Logger:           newHclog(opt.logger(), &p.waits),
@@ -62,12 +61,7 @@ func (p *Process) connect(ctx context.Context, opt Options) (*wire.Client, error
 	if err != nil {
 		return nil, err
 	}
-	return wire.Dial(ctx, conn, wire.Options{PingInterval: opt.PingInterval, DialBypass: p.bypassDialer(socket, opt.logger()), Starved: p.starved})
-}
-
-func (p *Process) starved(bytes, batches int64) {
-	p.log.Warn("a sink has nothing to answer but grants no credit; it must send Credit for bytes and batches after Opened, and again for each batch",
-		"plugin", p.file.Name, "bytes_left", bytes, "batches_left", batches)
+	return wire.Dial(ctx, conn, wire.Options{PingInterval: opt.PingInterval, DialBypass: p.bypassDialer(socket, opt.logger()), Warn: p.warn})
 }
 
 // bypassDialer reports the first failure, which otherwise shows only as higher CPU use.

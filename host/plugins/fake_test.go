@@ -28,7 +28,7 @@ func TestMain(m *testing.M) {
 		serve.Main(&fakeSource{})
 	case "at-once", "when-described", "when-configured":
 		serve.Main(newMortal(name))
-	case "foreign", "plain", "prints", "mute", "undeclared":
+	case "foreign", "plain", "prints", "mute", "undeclared", "impostor", "unnamed", "signed":
 		foreign{mistake: name}.serve()
 	case "exits":
 		fmt.Fprintln(os.Stderr, "no licence found")

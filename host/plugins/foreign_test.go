@@ -37,16 +37,35 @@ func must[T any](v T, err error) T {
 }
 
 func (f foreign) serve() {
-	own := must(wire.NewCertificate())
+	own, named := f.certificate()
 	l := must(net.Listen("unix", filepath.Join(os.Getenv("PLUGIN_UNIX_SOCKET_DIR"), "s")))
 	g := grpc.NewServer(f.security(own))
 	twgpb.RegisterPluginServer(g, f)
 	twgpb.RegisterSinkServer(g, f)
-	fmt.Printf("1|1|unix|%s|grpc|%s\n", l.Addr(), base64.RawStdEncoding.EncodeToString(own.Certificate[0]))
+	fmt.Printf("1|1|unix|%s|grpc|%s\n", l.Addr(), base64.RawStdEncoding.EncodeToString(named))
 	if f.mistake == "prints" {
 		fmt.Println(strings.Repeat("x", 1<<20))
 	}
 	g.Serve(l)
+}
+
+// certificate returns what is served, and what the handshake names.
+func (f foreign) certificate() (own tls.Certificate, named []byte) {
+	own = must(wire.NewCertificate())
+	switch f.mistake {
+	case "impostor":
+		return trusted(), own.Certificate[0]
+	case "signed":
+		return trusted(), nil
+	case "unnamed":
+		return own, nil
+	}
+	return own, own.Certificate[0]
+}
+
+func trusted() tls.Certificate {
+	both := os.Getenv("SSL_CERT_FILE")
+	return must(tls.LoadX509KeyPair(both, both))
 }
 
 // security knows no P-521, like BoringSSL.

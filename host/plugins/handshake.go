@@ -10,23 +10,27 @@ import (
 	goplugin "github.com/hashicorp/go-plugin"
 
 	"github.com/twg-io/twg/internal/wire"
+	"github.com/twg-io/twg/sdk"
 )
 
 const handshakeForm = "1|1|unix|SOCKET|grpc|CERTIFICATE"
 
 // checkHandshake says what is wrong with a plugin's first line. It explains a launch
-// that has failed; go-plugin is what accepts the line.
-func checkHandshake(line string) error {
+// that has failed; go-plugin is what accepts the line. Only the line of another kind of
+// program is fatal: a plugin that could not make its certificate may succeed next time.
+func checkHandshake(line string) (sdk.Kind, error) {
 	parts := strings.Split(line, "|")
 	switch {
+	case line == "":
+		return sdk.KindRetryable, fmt.Errorf("its first line is empty; a plugin prints %s before anything else", handshakeForm)
 	case len(parts) < 4 || parts[0] != fmt.Sprint(goplugin.CoreProtocolVersion):
-		return fmt.Errorf("it is not a plugin: its first line is %q; a plugin prints %s before anything else, and logs to standard error", shorten(line), handshakeForm)
+		return sdk.KindFatal, fmt.Errorf("it is not a plugin: its first line is %q; a plugin prints %s before anything else, and logs to standard error", shorten(line), handshakeForm)
 	case parts[1] != fmt.Sprint(wire.ProtocolVersion):
-		return fmt.Errorf("it speaks version %s of the plugin protocol, this twg speaks version %d; use a plugin that was built for this twg", parts[1], wire.ProtocolVersion)
+		return sdk.KindFatal, fmt.Errorf("it speaks version %s of the plugin protocol, this twg speaks version %d; use a plugin that was built for this twg", parts[1], wire.ProtocolVersion)
 	case len(parts) < 6 || parts[2] != "unix" && parts[2] != "tcp" || parts[4] != "grpc":
-		return fmt.Errorf("its handshake is %q, but must have the form %s", shorten(line), handshakeForm)
+		return sdk.KindRetryable, fmt.Errorf("its handshake is %q, but must have the form %s", shorten(line), handshakeForm)
 	}
-	return checkCertificate(parts[5])
+	return sdk.KindRetryable, checkCertificate(parts[5])
 }
 
 func checkCertificate(field string) error {

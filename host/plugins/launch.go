@@ -58,6 +58,8 @@ func configureOnce(ctx context.Context, f File, opt Options, s sdk.Settings) (co
 	if err != nil {
 		return configured{}, err
 	}
+	ctx, cancel := p.inTime(ctx)
+	defer cancel()
 	caps, diags, err := p.Configure(ctx, s)
 	if err != nil || diags.HasErrors() {
 		p.Kill()

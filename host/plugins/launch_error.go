@@ -30,15 +30,15 @@ func (p *Process) launchError(ctx context.Context, err error, killed bool) error
 // go-plugin kills the process for it, which looks like anybody's kill.
 func (c *child) whyNoAnswer(ctx context.Context, err error, killed bool) (sdk.Kind, error) {
 	said, whole := c.stdout.text()
-	switch bad := checkHandshake(said); {
+	switch kind, bad := checkHandshake(said); {
 	case whole && bad != nil:
-		return sdk.KindFatal, bad
+		return kind, bad
 	case !whole && errors.Is(ctx.Err(), context.DeadlineExceeded):
 		return sdk.KindRetryable, fmt.Errorf("%w; its handshake, a whole line on standard output, has not arrived", context.Cause(ctx))
 	case ctx.Err() != nil:
 		return sdk.KindRetryable, context.Cause(ctx)
 	case said != "" && bad != nil:
-		return sdk.KindFatal, bad
+		return kind, bad
 	case killed:
 		return sdk.KindRetryable, killedAtStart{fmt.Errorf("it %s before it had answered", c.exitReason())}
 	case said == "":

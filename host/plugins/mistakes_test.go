@@ -2,6 +2,7 @@ package plugins
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -25,7 +26,7 @@ func wantError(t *testing.T, err error, want string) {
 func TestAWrongHandshakeIsExplained(t *testing.T) {
 	long := strings.Repeat("A", 62)
 	for line, want := range map[string]string{
-		"":                               `its first line is ""`,
+		"":                               "its first line is empty",
 		"starting":                       "logs to standard error",
 		"1|1|unix|/none":                 "must have the form",
 		"1|1|uds|/none|grpc|" + long:     "must have the form",
@@ -37,8 +38,8 @@ func TestAWrongHandshakeIsExplained(t *testing.T) {
 		t.Run(want, func(t *testing.T) {
 			f := writeFile(t, t.TempDir(), "x", fmt.Sprintf("#!/bin/sh\necho '%s'; exec sleep 60\n", line))
 			_, err := Launch(t.Context(), f, Options{})
-			if wantError(t, err, want); Killed(err) || sdk.KindOf(err) != sdk.KindFatal {
-				t.Errorf("%v is taken for passing", err)
+			if wantError(t, err, want); Killed(err) || (sdk.KindOf(err) == sdk.KindFatal) != (line == "starting") {
+				t.Errorf("%v is %v; taken for a kill: %v", err, sdk.KindOf(err), Killed(err))
 			}
 		})
 	}
@@ -59,13 +60,17 @@ func TestALongLineOfOutputBlocksNothing(t *testing.T) {
 	launch(t, install(t, t.TempDir(), "prints"), Options{})
 }
 
-func TestConfigureIsNotWaitedForForever(t *testing.T) {
-	p := launch(t, install(t, t.TempDir(), "mute"), Options{})
-	p.patience = 50 * time.Millisecond
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+func TestASlowConfigureIsReportedAndEndsOnlyWithItsContext(t *testing.T) {
+	said := make(logLines, 100)
+	p := launch(t, install(t, t.TempDir(), "mute"), Options{Logger: slog.New(slog.NewTextHandler(said, nil))})
+	p.patience = time.Millisecond
+	ctx, cancel := context.WithTimeoutCause(t.Context(), 100*time.Millisecond, errors.New("the caller gave up"))
 	defer cancel()
 	_, _, err := p.Configure(ctx, sdk.Settings{})
-	wantError(t, err, "configure plugin mute: it did not answer within 50ms")
+	wantError(t, err, "configure plugin mute: the caller gave up")
+	if line := get(t, said, "warning"); !strings.Contains(line, "Configure") {
+		t.Errorf("the log says %q", line)
+	}
 }
 
 func TestASourceWithoutOriginGetsAWarning(t *testing.T) {

@@ -12,8 +12,8 @@ type Options struct {
 	Logger *slog.Logger
 	// Lock, if set, has the digests that plugins must have.
 	Lock *Lock
-	// StartTimeout limits the wait for a process's first answer, and for that to Configure.
-	// The default is 15 s.
+	// StartTimeout limits the wait for a process's first answer, and for that to Configure
+	// in LaunchConfigured and under a Supervisor. The default is 15 s.
 	StartTimeout time.Duration
 	// PingInterval: see wire.Options. Zero: 5 s.
 	PingInterval time.Duration

@@ -25,22 +25,22 @@ type Process struct {
 	waits      waits
 	retiredFor atomic.Pointer[error] // why the supervisor killed it
 	log        *slog.Logger
-	patience   time.Duration // for the launch, and for Configure
+	patience   time.Duration // Options.StartTimeout
 	ending     sync.Once
 }
 
 // Describe returns what the plugin said when it was launched.
 func (p *Process) Describe() sdk.Description { return p.plugin.Describe() }
 
-// Configure gives the plugin its settings.
+// Configure gives the plugin its settings. Only ctx limits the wait, since a program's
+// first process may be much slower than later ones.
 func (p *Process) Configure(ctx context.Context, s sdk.Settings) (sdk.Capabilities, sdk.Diagnostics, error) {
-	ctx, cancel := p.inTime(ctx)
-	defer cancel()
+	defer time.AfterFunc(p.patience/3, func() { p.warn("still waiting for a plugin to answer Configure") }).Stop()
 	caps, diags, err := p.plugin.Configure(ctx, s)
 	if err == nil {
 		return caps, diags, nil
 	}
-	if deadline, _ := ctx.Deadline(); !time.Now().Before(deadline) { // gRPC can be the first to notice
+	if deadline, ok := ctx.Deadline(); ok && !time.Now().Before(deadline) { // gRPC can be the first to notice
 		<-ctx.Done()
 		err = sdk.Errorf(sdk.KindRetryable, "configure plugin "+p.file.Name, "%w", context.Cause(ctx))
 	}
@@ -53,6 +53,10 @@ func (p *Process) Configure(ctx context.Context, s sdk.Settings) (sdk.Capabiliti
 
 func (p *Process) inTime(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeoutCause(ctx, p.patience, fmt.Errorf("it did not answer within %v", p.patience))
+}
+
+func (p *Process) warn(msg string, args ...any) {
+	p.log.With("plugin", p.file.Name).Warn(msg, args...)
 }
 
 // Source is the plugin as a source.

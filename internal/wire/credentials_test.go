@@ -165,3 +165,11 @@ func TestAStrangerGetsNoBypass(t *testing.T) {
 		}
 	}
 }
+
+func TestNoBypassIsMadeToAStranger(t *testing.T) {
+	s := serveSecured(t, newStepSink(), true)
+	s.tls = NewHostTLS(func() *tls.Config { return selfTrusting(t) })
+	if _, err := s.dialBypass(t.Context()); !errors.As(err, new(*tls.CertificateVerificationError)) {
+		t.Errorf("got %v", err)
+	}
+}

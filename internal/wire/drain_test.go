@@ -31,7 +31,7 @@ func TestDrainReturnsAfterTheHostHasItsBatches(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer r.Close(ended())
-	withRun(r).(sdk.CreditGranter).Grant(1 << 30)
+	r.(sdk.CreditGranter).Grant(1 << 30)
 	for i := range 900 {
 		if err := r.(sdk.Drainer).Drain(t.Context()); err != nil || len(e.batches) != i+1 {
 			t.Fatalf("the host has %d of %d batches; error %v", len(e.batches), i+1, err)

@@ -140,18 +140,11 @@ func TestTheHostChecksWhatASourceSays(t *testing.T) {
 		m.Frame = b.Frame.Bytes()
 		return &twgpb.SourceEvent{Msg: &twgpb.SourceEvent_Batch{Batch: m}}
 	}
-	ofRun := func(run uint64) []*twgpb.SourceEvent {
-		e := batch(0)
-		e.GetBatch().Spans[0].Run = run
-		return []*twgpb.SourceEvent{e}
-	}
 	tests := map[string]struct {
 		events []*twgpb.SourceEvent
 		want   string
 	}{
 		"no credit":       {[]*twgpb.SourceEvent{batch(0), batch(1)}, "without credit"},
-		"no run":          {ofRun(0), "run 0, which was never started"},
-		"a later run":     {ofRun(8), "run 8, which was never started"},
 		"unasked answer":  {[]*twgpb.SourceEvent{{Msg: &twgpb.SourceEvent_Dropped{Dropped: &twgpb.Dropped{Request: 4}}}}, "never made"},
 		"unknown event":   {[]*twgpb.SourceEvent{{}}, "not agreed on"},
 		"no stream":       {[]*twgpb.SourceEvent{{Msg: &twgpb.SourceEvent_Gap{Gap: &twgpb.Gap{}}}}, "no stream"},
@@ -174,7 +167,7 @@ func TestTheHostChecksWhatASourceSays(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			withRun(r).(sdk.CreditGranter).Grant(1)
+			r.(sdk.CreditGranter).Grant(1)
 			if err := receive(t, ears.failed, "failure"); !errors.Is(err, ErrProtocol) || !strings.Contains(err.Error(), tt.want) {
 				t.Errorf("got %v, want a protocol error with %q", err, tt.want)
 			}

@@ -10,6 +10,7 @@ import (
 // passes over spans of runs that have ended, so it would silently pass over all that a
 // source sends under a wrong number.
 type startedRuns struct {
+	warned    sync.Once
 	mu        sync.Mutex
 	some      bool
 	low, high uint64
@@ -26,13 +27,19 @@ func (r *startedRuns) add(starts []sdk.Start) {
 	}
 }
 
-func (r *startedRuns) check(spans []sdk.Span) error {
-	r.mu.Lock()
-	defer r.mu.Unlock()
+// check only warns, since a source whose other spans are right loses nothing.
+func (r *startedRuns) check(spans []sdk.Span, opt Options) {
 	for _, s := range spans {
-		if !r.some || s.Run < r.low || s.Run > r.high {
-			return violation("a span of %s names run %d, which was never started; it must repeat the run of its Start, in all 64 bits", s.Stream, s.Run)
+		if !r.has(s.Run) {
+			r.warned.Do(func() {
+				opt.warn("ignoring a source's spans of a run that was never started; they must repeat the run of their Start, in all 64 bits", "stream", s.Stream.String(), "run", s.Run)
+			})
 		}
 	}
-	return nil
+}
+
+func (r *startedRuns) has(run uint64) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.some && r.low <= run && run <= r.high
 }

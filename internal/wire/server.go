@@ -22,9 +22,14 @@ type Options struct {
 	// DialBypass is the host's: it makes a connection that reaches the plugin's
 	// Server.AcceptBypass. Nil: payloads travel in the messages.
 	DialBypass func(context.Context) (net.Conn, error)
-	// Starved is the host's: it is told, at most once a session, what credit is left of a
-	// sink that has nothing to answer and grants no more. It may be nil.
-	Starved func(bytes, batches int64)
+	// Warn is the host's: it logs a plugin's likely mistakes, each once a session. It may be nil.
+	Warn func(msg string, args ...any)
+}
+
+func (o Options) warn(msg string, args ...any) {
+	if o.Warn != nil {
+		o.Warn(msg, args...)
+	}
 }
 
 // Server serves one plugin: the plugin's side of the protocol.

@@ -24,7 +24,7 @@ func (c sinkClient) Open(ctx context.Context, ses sdk.Session) (sdk.Writer, erro
 	payloads, bypass := c.c.openBypass(ctx, s.ctx)
 	s.stream, s.out.msg, s.out.bypass = stream, stream.SendMsg, payloads
 	s.pulse = newPulse(c.c.opt.PingInterval, s.ledger.oldest, s.beat)
-	s.watchCredit(c.c.opt.Starved)
+	s.run(func() error { s.watchCredit(c.c.opt); return nil })
 	s.start(s.receive, ses.Fail)
 	s.out.send(&twgpb.SinkCommand{Msg: &twgpb.SinkCommand_Open{Open: &twgpb.OpenSink{Session: ses.ID, Limits: toLimits(ses.Limits), Bypass: bypass,
 		Pipeline: text(ses.Pipeline), Owner: text(ses.Owner), Granularity: toGranularity(ses.Granularity), Role: c.c.toRole(ses.Role), Rebuilds: ses.Rebuilds}}})

@@ -125,13 +125,7 @@ func openScripted(t *testing.T, s *scripted, e *ears) (sdk.Reader, sdk.Events) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { r.Close(ended()) })
-	return withRun(r), receive(t, s.opened, "open source")
-}
-
-// withRun has the host take batchOf's run for started, without a call to the source.
-func withRun(r sdk.Reader) sdk.Reader {
-	r.(*sourceSession).runs.add([]sdk.Start{{Run: 7}})
-	return r
+	return r, receive(t, s.opened, "open source")
 }
 
 func TestSourceCallsCrossTheBoundary(t *testing.T) {

@@ -13,7 +13,7 @@ type sourceClient struct{ plugin }
 // Open opens the source on the plugin's process; ctx bounds Open only. Events
 // may be told things before Open has returned.
 func (c sourceClient) Open(ctx context.Context, ev sdk.Events) (sdk.Reader, error) {
-	s := &sourceSession{session: newSession(ctx), ev: ev, credit: newCredit(false), calls: newCalls[twgpb.SourceEvent](), revoke: newRevocations(),
+	s := &sourceSession{session: newSession(ctx), ev: ev, opt: c.c.opt, credit: newCredit(false), calls: newCalls[twgpb.SourceEvent](), revoke: newRevocations(),
 		data: newInbox(dataCap), control: newInbox(controlCap)}
 	stream, err := twgpb.NewSourceClient(c.c.conn).Run(s.ctx)
 	if err != nil {
@@ -44,6 +44,7 @@ type sourceSession struct {
 	credit *credit // what the source may still send
 	calls  *calls[twgpb.SourceEvent]
 	runs   startedRuns
+	opt    Options
 
 	data, control *inbox
 	revoke        *revocations

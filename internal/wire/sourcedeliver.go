@@ -83,9 +83,7 @@ func (s *sourceSession) batch(m *twgpb.SourceBatch) error {
 	if len(b.Spans) == 0 {
 		return violation("a batch without spans")
 	}
-	if err := s.runs.check(b.Spans); err != nil {
-		return err
-	}
+	s.runs.check(b.Spans, s.opt)
 	if !s.credit.spend(b.Bytes()) {
 		return violation("a batch of %d bytes was sent without credit", b.Bytes())
 	}

@@ -7,13 +7,12 @@ const starvedLooks = 2
 
 // watchCredit reports a sink that has answered everything and still grants nothing. That is
 // allowed, but mostly a mistake, and otherwise looks like a sink that is slow to answer.
-func (s *sinkSession) watchCredit(report func(bytes, batches int64)) {
-	s.run(func() error {
-		if report != nil && s.awaitStarved() {
-			report(s.credit.left())
-		}
-		return nil
-	})
+func (s *sinkSession) watchCredit(opt Options) {
+	if s.awaitStarved() {
+		bytes, batches := s.credit.left()
+		opt.warn("a sink has nothing to answer but grants no credit; it must send Credit for bytes and batches after Opened, and again for each batch",
+			"bytes_left", bytes, "batches_left", batches)
+	}
 }
 
 // awaitStarved returns false at the session's end.
@@ -21,12 +20,13 @@ func (s *sinkSession) awaitStarved() bool {
 	t := time.NewTicker(s.pulse.interval)
 	defer t.Stop()
 	for looks := 0; looks < starvedLooks; {
+		newest := s.ledger.newest() // a sink that sets the pace by its credit has none at most moments
 		select {
 		case <-s.ctx.Done():
 			return false
 		case <-t.C:
 		}
-		if looks++; !s.starved() {
+		if looks++; !s.starved() || s.ledger.newest() != newest {
 			looks = 0
 		}
 	}
