@@ -24,6 +24,8 @@ func checkFormat(setting, path string, content []byte) error {
 		return convert(setting, "a PKCS#12 keystore", fromPKCS12+file)
 	case isDERCertificate(content):
 		return convert(setting, "a certificate in DER", "openssl x509 -inform der -out twg.pem -in "+file)
+	case isDERKey(content):
+		return convert(setting, "a key in DER", "openssl pkey -inform der -out twg.key -in "+file)
 	}
 	return nil
 }
@@ -46,6 +48,11 @@ func isPKCS12(content []byte) bool {
 
 func isDERCertificate(content []byte) bool {
 	_, err := x509.ParseCertificate(content)
+	return err == nil
+}
+
+func isDERKey(content []byte) bool {
+	_, err := x509.ParsePKCS8PrivateKey(content)
 	return err == nil
 }
 

@@ -9,6 +9,9 @@ import (
 
 const encryptedKey = "-----BEGIN ENCRYPTED PRIVATE KEY-----\nhush\n-----END ENCRYPTED PRIVATE KEY-----\n"
 
+// derKey is an Ed25519 key in PKCS#8.
+var derKey = "\x30\x2e\x02\x01\x00\x30\x05\x06\x03\x2b\x65\x70\x04\x22\x04\x20" + strings.Repeat("hush", 8)
+
 func TestFilesOfOtherClientsComeWithTheirConversion(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "my store")
 	for content, command := range map[string]string{
@@ -16,6 +19,7 @@ func TestFilesOfOtherClientsComeWithTheirConversion(t *testing.T) {
 		"\xce\xce\xce\xcehush":                     "keytool",
 		"\x30\x82\x0a\x11\x02\x01\x03\x30hush":     "openssl pkcs12",
 		"\x30\x80\x02\x01\x03\x30hush":             "openssl pkcs12",
+		derKey:                                     "openssl pkey -inform der",
 		encryptedKey:                               "openssl pkey",
 		"KEY-----\nProc-Type: 4,ENCRYPTED\nhush\n": "openssl pkey",
 	} {
