@@ -82,15 +82,25 @@ func TestWrongPassword(t *testing.T) {
 	for _, mechanism := range []string{"plain", "scram-sha-512"} {
 		t.Run(mechanism, func(t *testing.T) {
 			set := b.settings("g", "t")
-			set.StartupTimeout = 500 * time.Millisecond
 			set.SASL = &login.SASL{Mechanism: mechanism, User: new("user"), Password: new("wrong-word")}
-			h := newHost(t).open(set)
-			h.until("failure", func() bool { return len(h.failed) > 0 })
-			if err := h.failed[0].Error(); !strings.Contains(err, "sasl") || strings.Contains(err, "wrong-word") {
+			if err := answeredFailure(t, set); !strings.Contains(err, "sasl") || strings.Contains(err, "wrong-word") {
 				t.Errorf("%q, want it to name sasl and not the password", err)
 			}
 		})
 	}
+}
+
+// answeredFailure starts again with more time while a busy machine lets no login finish.
+func answeredFailure(t *testing.T, set Settings) (text string) {
+	for _, within := range []time.Duration{500 * time.Millisecond, 2 * time.Second, 8 * time.Second} {
+		set.StartupTimeout = within
+		h := newHost(t).open(set)
+		h.until("failure", func() bool { return len(h.failed) > 0 })
+		if text = h.failed[0].Error(); !strings.Contains(text, "timed out") {
+			break
+		}
+	}
+	return text
 }
 
 // TestRefusal: what a broker says once and for all.
